@@ -183,7 +183,7 @@ class ScheduledBackup implements Controller {
 
   /** Thins out, and tells of what is amiss. A place that gives nothing up has the backup all the same. */
   async #finish(
-    { to, keep }: Schedule,
+    { to, keep, passphrase }: Schedule,
     place: Place,
     { name, savedMs, sizeBytes, volumes, images, head }: Saved,
   ): Promise<Partial<ScheduleRecord>> {
@@ -192,10 +192,15 @@ class ScheduledBackup implements Controller {
     const more = lacks.length > lacksNamed ? ` and ${lacks.length - lacksNamed} more` : ''
     const lacking =
       lacks.length === 0 ? undefined : `${name} lacks the data of ${lacks.slice(0, lacksNamed).join(', ')}${more}`
-    const unthinned = await thinOut(place, { cluster: head.cluster, count: keep, newest: name }).then(
-      () => undefined,
-      messageOf,
-    )
+    const { cluster } = head
+    const findNeeded = async (): Promise<readonly string[]> => {
+      if (volumes === undefined || lacking === undefined) return []
+      const { lastWithData } = await import('../backup/state/earlier.ts')
+      return lastWithData({ place, cluster, passphrase }, { volumes, images })
+    }
+    const unthinned = await findNeeded()
+      .then((needed) => thinOut(place, { cluster, count: keep, newest: name, needed }))
+      .then(() => undefined, messageOf)
     if (lacking === undefined) logger.info('a backup was made', { to, name, sizeBytes })
     else logger.warn('a backup lacks volumes', { to, name, lacks })
     if (lacking !== undefined) this.#warn('BackupIncomplete', lacking)

@@ -12,17 +12,19 @@ export interface Keeping {
   readonly count: number
   /** The one that was just made, and read back. */
   readonly newest: string
+  /** Kept beyond `count`, because they have data that the newest lacks. */
+  readonly needed?: readonly string[]
 }
 
 /**
  * The backups that go, the oldest first. Those named by a clock that was ahead go before all others, or no new one
  * would stay. Pure.
  */
-export function surplusOf(names: readonly string[], { count, newest }: Keeping): readonly string[] {
+export function surplusOf(names: readonly string[], { count, newest, needed = [] }: Keeping): readonly string[] {
   const isFromFuture = (name: string): boolean => isAhead(madeMs(name) ?? 0, madeMs(newest) ?? 0)
   const others = names.filter((name) => name !== newest && madeMs(name) !== undefined).sort()
   const ordered = [...others.filter(isFromFuture), ...others.filter((name) => !isFromFuture(name))]
-  return ordered.slice(0, Math.max(0, ordered.length + 1 - count))
+  return ordered.slice(0, Math.max(0, ordered.length + 1 - count)).filter((name) => !needed.includes(name))
 }
 
 /** Marks and lists are written before their backup, so a young one that is missing may still come. Pure. */

@@ -64,7 +64,11 @@ export async function saveWithVolumes(
 ): Promise<Saved> {
   checkVolumesLevel(parts.store)
   checkPassphrase(sealed.passphrase)
+  const { cluster } = parts.peer.identity.file
   // No Pod is frozen for a place that is not there.
-  await place.list(clusterPrefix(parts.peer.identity.file.cluster))
-  return saveObjects(parts, place, { ...sealed, volumes: await saveVolumes(parts, place, order) }, order.check)
+  await place.list(clusterPrefix(cluster))
+  const saved = await saveVolumes(parts, place, order)
+  const { withEarlierCopies } = await import('./earlier.ts')
+  const volumes = await withEarlierCopies({ place, cluster, passphrase: sealed.passphrase }, parts.store, saved)
+  return saveObjects(parts, place, { ...sealed, volumes }, order.check)
 }

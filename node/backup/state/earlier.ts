@@ -1,0 +1,88 @@
+// Finds, in earlier backups, the data that a new backup could not save. A volume that has moved or was recovered is a
+// new PersistentVolume, so only those backups still know its claim's last copy.
+import { ShoalError } from '../../base/errors.ts'
+import { keyOfRepository, keySecretName } from '../../copies/api.ts'
+import { stringIn } from '../../objects/access.ts'
+import type { StateReader } from '../../store/types.ts'
+import { readBackup } from '../file/reader.ts'
+import type { Backup, BackupVolume } from '../file/types.ts'
+import { hasSnapshot } from '../places/marks.ts'
+import { clusterPrefix, madeMs } from '../places/names.ts'
+import type { Place } from '../places/types.ts'
+import { claimNamed, claimsPrefix, systemSecretsPrefix } from './objects.ts'
+
+/** The backups of one cluster in one place. */
+export interface BackupSeries {
+  readonly place: Place
+  readonly cluster: string
+  readonly passphrase: string | undefined
+}
+
+async function newestFirst({ place, cluster }: BackupSeries): Promise<readonly string[]> {
+  const names = (await place.list(clusterPrefix(cluster))).map(({ name }) => name)
+  return names.filter((name) => madeMs(name) !== undefined).reverse()
+}
+
+/** The backup with only its claims. Undefined if it is damaged, unavailable, or has another passphrase. */
+async function read({ place, passphrase }: BackupSeries, name: string): Promise<Backup | undefined> {
+  try {
+    const content = await place.open(name)
+    const keeps = (key: string): boolean => key.startsWith(claimsPrefix)
+    return await readBackup(content, passphrase, { keeps }).finally(() => content.destroy())
+  } catch (error) {
+    if (error instanceof ShoalError) return undefined
+    throw error
+  }
+}
+
+/** The backup's copy of the claim, if it is still the same claim and a new backup would have the copy's key. */
+function usableCopy({ volumes, entries }: Backup, claim: string, store: StateReader): BackupVolume['copy'] {
+  const copy = volumes.find((one) => one.claim === claim)?.copy
+  const uid = stringIn(entries.find(({ key }) => key === claimsPrefix + claim)?.object, 'metadata', 'uid')
+  if (copy === undefined || uid !== claimNamed(store, claim)?.metadata.uid) return undefined
+  const secret = systemSecretsPrefix + keySecretName(keyOfRepository(copy.repository))
+  return store.get(secret) === undefined ? undefined : copy
+}
+
+/** Gives each volume without a copy that of the newest earlier backup that has one. */
+export async function withEarlierCopies(
+  series: BackupSeries,
+  store: StateReader,
+  volumes: readonly BackupVolume[],
+): Promise<readonly BackupVolume[]> {
+  const byClaim = new Map(volumes.map((volume) => [volume.claim, volume]))
+  for (const name of await newestFirst(series)) {
+    const lacking = [...byClaim.values()].filter(({ copy }) => copy === undefined)
+    if (lacking.length === 0) break
+    const backup = await read(series, name)
+    if (backup === undefined) continue
+    for (const volume of lacking) {
+      const copy = usableCopy(backup, volume.claim, store)
+      if (copy !== undefined && (await hasSnapshot(series.place, copy))) byClaim.set(volume.claim, { ...volume, copy })
+    }
+  }
+  return [...byClaim.values()]
+}
+
+/**
+ * The backups that retention must keep: for each volume or needed image that `newest` lacks, the last one that has it,
+ * and those after that which cannot be read and so may have it.
+ */
+export async function lastWithData(
+  series: BackupSeries,
+  newest: Pick<Backup, 'volumes' | 'images'>,
+): Promise<readonly string[]> {
+  const claims = new Set(newest.volumes.filter(({ copy }) => copy === undefined).map(({ claim }) => claim))
+  const unsaved = newest.images?.list.filter(({ isNeeded, content }) => isNeeded && content === undefined)
+  const images = new Set(unsaved?.map(({ name }) => name))
+  const kept: string[] = []
+  for (const name of await newestFirst(series)) {
+    const lacking = claims.size + images.size
+    if (lacking === 0) break
+    const backup = await read(series, name)
+    for (const { claim, copy } of backup?.volumes ?? []) if (copy !== undefined) claims.delete(claim)
+    for (const image of backup?.images?.list ?? []) if (image.content !== undefined) images.delete(image.name)
+    if (backup === undefined || claims.size + images.size < lacking) kept.push(name)
+  }
+  return kept
+}
