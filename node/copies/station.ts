@@ -4,7 +4,9 @@ import { join } from 'node:path'
 import type { Informer } from '../client/informer.ts'
 import { newPrefix } from '../kubelet/volumes/contents.ts'
 import { makeVolumeFolder, removeVolumeFolder } from '../kubelet/volumes/instant/subvolumes.ts'
+import { whyUnmounted } from '../kubelet/volumes/kept/presence.ts'
 import type { PersistentVolume } from '../objects/generated/core-v1.ts'
+import { notCopied } from './errors.ts'
 import { Filler } from './filling/filler.ts'
 import { Desk } from './holding/desk.ts'
 import { Holders, type HoldersDeps } from './holding/holders.ts'
@@ -43,7 +45,12 @@ export class Station {
       volumes: deps.volumes.cache,
     })
     const folders = {
-      make: makeVolumeFolder,
+      make: async (folder: string) => {
+        // The disk would hide the folder once it is mounted again.
+        const reason = await whyUnmounted(deps.volumesDirectory)
+        if (reason !== undefined) throw notCopied.make({ reason })
+        return makeVolumeFolder(folder)
+      },
       remove: removeVolumeFolder,
       workshop: (name: string) => join(deps.volumesDirectory, newPrefix + name),
     }

@@ -8,8 +8,8 @@ import { failureCode } from './failures.ts'
 import { putBehind } from './priority.ts'
 import { inCLocale } from './text/locale.ts'
 
-/** How a program ended: nothing, or why it counts as failed. */
-type Judge = (status: number | null, said: string) => string | undefined
+/** How a program ended: nothing, or why it counts as failed. `feed` also gives the end of what it has printed. */
+type Judge = (status: number | null, said: string, printed?: string) => string | undefined
 
 /** A status other than 0 is a failure, and what the program said of it the reason. */
 export const mustSucceed: Judge = (status, said) =>
@@ -60,8 +60,11 @@ export function outputOf(file: string, args: readonly string[], judge = mustSucc
  * Gives the program this input, and resolves when it has ended well. What ends the input too early ends the program.
  */
 export async function feed(file: string, args: readonly string[], input: Readable, judge = mustSucceed): Promise<void> {
-  const { child, ended } = start(file, args, judge)
-  child.stdout.resume()
+  let printed = ''
+  const { child, ended } = start(file, args, (status, said) => judge(status, said, printed))
+  child.stdout.setEncoding('utf8').on('data', (text: string) => {
+    printed = (printed + text).slice(-4096)
+  })
   try {
     await pipeline(input, child.stdin)
   } catch (error) {

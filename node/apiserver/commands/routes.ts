@@ -34,6 +34,7 @@ const routesByClearance: { readonly [clearance in Clearance]: readonly string[] 
     'GET /volumes/claim',
     'GET /volumes/content',
     'POST /volumes/content',
+    'POST /volumes/revert',
     'POST /volumes/abandon',
     'POST /volumes/replace',
     'POST /volumes/cancel',

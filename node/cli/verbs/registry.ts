@@ -33,7 +33,7 @@ import { undoVerb } from './undo.ts'
 import { uninstallVerb } from './uninstalling/uninstall.ts'
 import { upgradeVerb } from './upgrade.ts'
 import { replacingVerbs } from './replacing/verbs.ts'
-import { volumeBackupVerb, volumeRestoreVerb } from './volume-backup.ts'
+import { volumeBackupVerb, volumeRestoreVerb, volumeRevertVerb } from './volume-backup.ts'
 import { volumeAbandonVerb, volumeListVerb } from './volume.ts'
 import { volumeDeletedVerb, volumePurgeVerb } from './volumes/deleted.ts'
 import { acmeVerbs } from './web/acme.ts'
@@ -77,6 +77,7 @@ export const verbGroups: readonly VerbGroup[] = [
       ...replacingVerbs,
       volumeBackupVerb,
       volumeRestoreVerb,
+      volumeRevertVerb,
       volumeAbandonVerb,
       volumeDeletedVerb,
       volumePurgeVerb,

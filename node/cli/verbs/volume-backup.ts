@@ -4,12 +4,15 @@ import type { Readable } from 'node:stream'
 import { notAVolumeArchive } from '../../backup/errors.ts'
 import type { Kept } from '../../backup/places/types.ts'
 import { isArchiveName, newestArchive, volumeFileName, volumePrefix } from '../../backup/places/volume-names.ts'
+import { timestamp } from '../../base/clock.ts'
+import { shortDuration } from '../../objects/times.ts'
 import { saveAt, saveToStdout, sourceAt } from '../backup-places.ts'
 import { confirmed } from '../confirming.ts'
 import { badArgument } from '../errors.ts'
 import { askDaemon, findTarget, targetFlags } from '../target.ts'
 import type { Verb } from '../verb.ts'
 import { migrationNote } from './backups/notes.ts'
+import { checkClaim } from './replacing/following.ts'
 import { gzipIfPlain } from './volumes/archive.ts'
 
 /** Without a byte; a pipe may be read slowly, and a slow disk be written slowly. */
@@ -75,7 +78,8 @@ export const volumeRestoreVerb: Verb = {
       context.out('Nothing was done.')
       return 1
     }
-    await askDaemon(context, flags, {
+    // Older nodes keep nothing.
+    const answer = await askDaemon<{ readonly keptMs?: number } | undefined>(context, flags, {
       method: 'POST',
       path,
       ...(openStream === undefined
@@ -84,7 +88,30 @@ export const volumeRestoreVerb: Verb = {
       timeoutMs: silenceMs,
     })
     context.out(`${claim} has what was saved. Start its Pods again.`)
+    if (answer?.keptMs !== undefined)
+      context.out(`Its previous data is kept for up to ${shortDuration(answer.keptMs)}: shoal volume revert ${claim}`)
     context.err(migrationNote)
+    return 0
+  },
+}
+
+export const volumeRevertVerb: Verb = {
+  usage: 'volume revert <claim>',
+  summary: 'bring back the data that `shoal volume restore` replaced in the last three days; the present data is kept',
+  changes: true,
+  flags: [['--steps <count>', 'how many kept versions to go back (default: 1)'], ...targetFlags],
+  examples: ['shoal volume revert default/data-counter-1'],
+  run: async (context, [claim = ''], flags) => {
+    checkClaim(claim)
+    const steps = String(flags['steps'] ?? 1)
+    if (!/^[1-9]\d*$/.test(steps)) throw badArgument.make({ argument: `--steps ${steps}`, expected: 'a number from 1' })
+    const { replacedMs } = await askDaemon<{ readonly replacedMs: number }>(context, flags, {
+      method: 'POST',
+      path: `/volumes/revert?claim=${encodeURIComponent(claim)}&steps=${steps}`,
+      timeoutMs: silenceMs,
+    })
+    context.out(`${claim} has the data that was replaced at ${timestamp(replacedMs)}. Start its Pods again.`)
+    context.out(`To undo this: shoal volume revert ${claim}`)
     return 0
   },
 }

@@ -32,3 +32,9 @@ export const peerHoldsLastCopies = defineError<{ peer: string; claims: readonly 
   remedy:
     'Nothing was changed. Bring it back for `shoal volume recover`, or discard what is set aside (`shoal volume list`). If it is gone for good, or in other hands, add --force.',
 })
+
+export const volumeBusy = defineError<{ claim: string; reason: string }>({
+  code: 'SHOAL_VOLUME_BUSY',
+  message: ({ claim, reason }) => `the volume of ${claim} ${reason}`,
+  remedy: 'Wait until the move or recovery has ended (`shoal volume list`), and run the command again.',
+})

@@ -1,5 +1,6 @@
 // What the control socket answers about the content of volumes: an archive of it, and another content in its place.
 // Both pass through this peer between the command and the one peer that has the data.
+import type { Readable } from 'node:stream'
 import type { KubeletConnections } from '../../apiserver/kubelets/kubelet-connection.ts'
 import type { Client } from '../../client/client.ts'
 import { ifNotFound, isNotFound } from '../../client/errors.ts'
@@ -8,6 +9,7 @@ import {
   persistentVolumes as volumeType,
   pods as podType,
 } from '../../client/resource-types.ts'
+import { whyClosed } from '../../copies/api.ts'
 import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
 import { isPodTerminal } from '../../objects/pods/lifecycle.ts'
 import { claimKeysOf } from '../../objects/volumes/claims.ts'
@@ -19,6 +21,7 @@ import { otherPeerFailed } from '../../kubelet/remote/errors.ts'
 import { volumeSendTimeoutMs } from '../limits.ts'
 import { callKubelet, readKubelet } from '../../kubelet/remote/other-kubelets.ts'
 import type { ControlRoutes } from '../control-server.ts'
+import { volumeBusy } from './errors.ts'
 
 export interface VolumeContentParts {
   readonly client: Client
@@ -43,7 +46,7 @@ async function volumeOf(client: Client, key: string): Promise<PersistentVolume |
 }
 
 /**
- * Where the content of that volume is: its peer, and the path there. Throws noSuchClaim, noOwnVolume or
+ * Where the content of that volume is: its peer, and the query that names it there. Throws noSuchClaim, noOwnVolume or
  * otherPeerFailed.
  */
 async function placeOf({ client, access }: VolumeContentParts, key: string) {
@@ -52,24 +55,46 @@ async function placeOf({ client, access }: VolumeContentParts, key: string) {
   if (volume === undefined || peer === undefined) throw noOwnVolume.make({ claim: key, isBound: volume !== undefined })
   const at = access.endpoint(peer)
   if (at === undefined) throw otherPeerFailed.make({ peer, reason: 'its address is not known' })
-  return { peer, at, path: `/shoal/volume?name=${encodeURIComponent(volume.metadata.name ?? '')}` }
+  return { peer, at, volume, query: `name=${encodeURIComponent(volume.metadata.name ?? '')}` }
 }
 
-/** Routes of `shoal volume backup` and `shoal volume restore`. */
+/** A move or recovery would overwrite the new content, or leave it behind. Throws volumeBusy. */
+function checkSettled(claim: string, before: PersistentVolume, now: PersistentVolume | undefined): void {
+  if (now === undefined || now.metadata.name !== before.metadata.name)
+    throw volumeBusy.make({ claim, reason: 'was replaced meanwhile' })
+  const reason = isSetAside(now) ? undefined : whyClosed(now)
+  if (reason !== undefined) throw volumeBusy.make({ claim, reason })
+}
+
+/** Has the volume's kubelet change its content, and returns the kubelet's answer. */
+async function changeContent(
+  parts: VolumeContentParts,
+  claim: string,
+  request: (query: string) => { readonly path: string; readonly stream?: Readable },
+): Promise<unknown> {
+  const { peer, at, volume, query } = await placeOf(parts, claim)
+  const users = (await parts.client.resource(podType).list({ namespace: claim.split('/')[0] ?? '' })).items.filter(
+    (pod) => !isPodTerminal(pod) && pod.spec?.nodeName !== undefined && claimKeysOf(pod).includes(claim),
+  )
+  if (users.length > 0) throw volumeInUse.make({ claim, pods: users.map(({ metadata }) => metadata.name ?? '') })
+  checkSettled(claim, volume, volume)
+  const answer = await callKubelet(peer, at, { method: 'POST', timeoutMs: volumeSendTimeoutMs, ...request(query) })
+  checkSettled(claim, volume, await volumeOf(parts.client, claim))
+  return JSON.parse(answer)
+}
+
+/** Routes of `shoal volume backup`, `restore` and `revert`. */
 export function volumeContentRoutes(parts: VolumeContentParts): ControlRoutes {
   return {
     'GET /volumes/content': async ({ query }) => {
-      const { peer, at, path } = await placeOf(parts, query.get('claim') ?? '')
-      return readKubelet(peer, at, { method: 'GET', path, timeoutMs: volumeSendTimeoutMs })
+      const { peer, at, query: named } = await placeOf(parts, query.get('claim') ?? '')
+      return readKubelet(peer, at, { method: 'GET', path: `/shoal/volume?${named}`, timeoutMs: volumeSendTimeoutMs })
     },
-    'POST /volumes/content': async ({ query, stream }) => {
-      const claim = query.get('claim') ?? ''
-      const { peer, at, path } = await placeOf(parts, claim)
-      const users = (await parts.client.resource(podType).list({ namespace: claim.split('/')[0] ?? '' })).items.filter(
-        (pod) => !isPodTerminal(pod) && pod.spec?.nodeName !== undefined && claimKeysOf(pod).includes(claim),
-      )
-      if (users.length > 0) throw volumeInUse.make({ claim, pods: users.map(({ metadata }) => metadata.name ?? '') })
-      await callKubelet(peer, at, { method: 'POST', path, timeoutMs: volumeSendTimeoutMs, stream })
-    },
+    'POST /volumes/content': ({ query, stream }) =>
+      changeContent(parts, query.get('claim') ?? '', (named) => ({ path: `/shoal/volume?${named}`, stream })),
+    'POST /volumes/revert': ({ query }) =>
+      changeContent(parts, query.get('claim') ?? '', (named) => ({
+        path: `/shoal/volume-revert?${named}&steps=${Number(query.get('steps') ?? 1)}`,
+      })),
   }
 }

@@ -21,7 +21,7 @@ export type KubeletRequest =
   | { readonly kind: 'ingressTraffic'; readonly query: URLSearchParams }
   | { readonly kind: 'keepImage'; readonly image: string; readonly from: string | undefined }
   | { readonly kind: 'sendPackage'; readonly hash: string }
-  | { readonly kind: 'volumeContent'; readonly volume: string }
+  | { readonly kind: 'volumeContent'; readonly volume: string; readonly revertSteps?: number }
   | { readonly kind: 'volumeCopies'; readonly holder: string; readonly path: string }
   /** What a follower's control socket was asked: path and query. */
   | { readonly kind: 'command'; readonly target: string }
@@ -93,6 +93,7 @@ export function parseRequest(url: string, nowMs: number): KubeletRequest | undef
   if (pathname === '/shoal/held-images') return { kind: 'heldImages' }
   if (pathname === '/shoal/image-copy') return { kind: 'keepImage', image: query.get('name') ?? '', from: query.get('from') ?? undefined }
   if (pathname === '/shoal/volume') return { kind: 'volumeContent', volume: query.get('name') ?? '' }
+  if (pathname === '/shoal/volume-revert') return { kind: 'volumeContent', volume: query.get('name') ?? '', revertSteps: wholeNumber(query.get('steps')) ?? 0 }
   if (pathname === '/shoal/package') return { kind: 'sendPackage', hash: query.get('hash') ?? '' }
   if (first === 'shoal' && rest[0] === 'copies' && rest[1] !== undefined) return { kind: 'volumeCopies', holder: rest[1], path: rest.slice(2).join('/') }
   if (pathname === '/shoal/command') return { kind: 'command', target: query.get('target') ?? '/' }

@@ -34,6 +34,7 @@ import { resourceMetricsText, summaryOf } from '../stats/summary.ts'
 import type { MachinePressures, MachineStats, VolumeStats } from '../stats/summary.ts'
 import type { KubeletOptions, ServerCertificates } from '../types.ts'
 import type { VolumeContents } from '../volumes/contents.ts'
+import { replacedKeptMs } from '../volumes/kept/limits.ts'
 import { isMachine, machineOf } from './access.ts'
 import type { Access, ServeCommand, ServeCopies } from './access.ts'
 import { OpenRequests } from './open-requests.ts'
@@ -58,7 +59,7 @@ export interface ServerDeps {
   readonly images: Pick<Images, 'partOf' | 'holdings' | 'take'>
   /** Where a package of Shoal lies that other peers may have; undefined when it is not here. */
   readonly packageFile?: (hash: string) => string | undefined
-  readonly volumes: Pick<VolumeContents, 'archive' | 'replace'>
+  readonly volumes: Pick<VolumeContents, 'archive' | 'replace' | 'revert'>
   readonly serveCopies?: ServeCopies
   readonly serveCommand?: ServeCommand | undefined
   /** The counters or the access log of this machine's Ingress proxy. */
@@ -237,9 +238,13 @@ export class KubeletServer {
         json({ kept: true })
         return
       case 'volumeContent': {
+        if (request.method === 'POST' && asked.revertSteps !== undefined) {
+          json({ replacedMs: await this.#deps.volumes.revert(asked.volume, asked.revertSteps) })
+          return
+        }
         if (request.method === 'POST') {
           await this.#deps.volumes.replace(asked.volume, request)
-          json({ replaced: true })
+          json({ replaced: true, keptMs: replacedKeptMs })
           return
         }
         const archive = await this.#deps.volumes.archive(asked.volume)

@@ -5,12 +5,16 @@ import { join } from 'node:path'
 import { PassThrough, type Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { required } from '../../../protocol/base/assert.ts'
+import type { Clock } from '../../base/clock.ts'
 import { messageOf } from '../../base/errors.ts'
 import { ifMissing } from '../../platform/failures.ts'
+import { renameDurably, syncFileSystem } from '../../platform/files/sync.ts'
 import { feed, mustSucceed, outputOf } from '../../platform/piped-programs.ts'
 import { kubeletRefused } from '../errors.ts'
 import { makeVolumeFolder, removeVolumeFolder } from './instant/subvolumes.ts'
 import type { VolumeInstants } from './instant/types.ts'
+import { recordFolder, whyUnmounted } from './kept/presence.ts'
+import { keepReplaced, listReplaced } from './kept/replaced.ts'
 
 /** No volume has a name that begins so. */
 export const newPrefix = '.new-'
@@ -25,7 +29,27 @@ const packed = (folder: string): Readable =>
     status === changed ? undefined : mustSucceed(status, said),
   )
 
+const refuse = (reason: string, httpStatus = 409): Error => kubeletRefused.make({ httpStatus, reason })
+
+/**
+ * Tar exits with 0 for an archive that has no entries, or is cut off between two. Only `--block-number` tells where it
+ * met the end-of-archive marker, if at all.
+ */
+function whyIncomplete(said: string): string | undefined {
+  const [, block] = /^block (\d+): \*\* Block of NULs \*\*$/m.exec(said) ?? []
+  if (block === undefined) return 'the archive is cut off'
+  return block === '0' ? 'the archive has no entries' : undefined
+}
+
+/** Resolves when the whole archive is in the folder and on disk. */
+async function unpack(archive: Readable, folder: string): Promise<void> {
+  const args = ['-C', folder, '-I', 'gzip', '-x', '-p', '--block-number', ...attributes]
+  await feed('tar', args, archive, (status, said, printed = '') => mustSucceed(status, said) ?? whyIncomplete(printed))
+  await syncFileSystem(folder, refuse)
+}
+
 export interface ContentsDeps {
+  readonly clock: Pick<Clock, 'wallMs'>
   /** Whether a Pod has this folder now. */
   readonly isUsed: (folder: string) => boolean
   readonly volumesDirectory: string
@@ -49,9 +73,8 @@ export class VolumeContents {
     for (const entry of await readdir(this.#deps.volumesDirectory)) {
       const path = join(this.#deps.volumesDirectory, entry)
       const name = entry.startsWith(oldPrefix) ? entry.slice(oldPrefix.length) : undefined
-      if (name !== undefined && (await this.#find(name)) === undefined) await rename(path, this.#folder(name))
-      else if ([copyPrefix, newPrefix, oldPrefix].some((prefix) => entry.startsWith(prefix)))
-        await removeVolumeFolder(path)
+      if (name !== undefined) await this.#settle(name)
+      else if ([copyPrefix, newPrefix].some((prefix) => entry.startsWith(prefix))) await removeVolumeFolder(path)
     }
   }
 
@@ -65,7 +88,7 @@ export class VolumeContents {
     if ((await this.#find(name)) === undefined)
       throw kubeletRefused.make({
         httpStatus: 404,
-        reason: `there is no volume ${name} on this machine: no Pod has used it yet`,
+        reason: `there is no volume ${name} on this machine: no Pod has used it yet, or its disk is not mounted`,
       })
     const content = new PassThrough()
     const unwanted = new AbortController()
@@ -83,39 +106,76 @@ export class VolumeContents {
   }
 
   /**
-   * Gives the volume this content in place of what it has; it keeps that if anything fails. Rejects with
-   * kubeletRefused.
+   * Gives the volume this content, and keeps what it had for `revert`. If anything fails, the volume stays as it is.
+   * Rejects with kubeletRefused.
    */
-  async replace(name: string, archive: Readable): Promise<void> {
-    const folder = this.#folder(name)
-    const refuse = (reason: string, httpStatus = 409): Error => kubeletRefused.make({ httpStatus, reason })
-    const check = (): void => {
-      if (this.#deps.isUsed(folder)) throw refuse(`a Pod uses the volume ${name}`)
-    }
+  replace(name: string, archive: Readable): Promise<void> {
+    return this.#whileClosed(name, async () => {
+      const next = join(this.#deps.volumesDirectory, newPrefix + name)
+      try {
+        await removeVolumeFolder(next)
+        await makeVolumeFolder(next)
+        await unpack(archive, next).catch((error: unknown) => {
+          throw refuse(`the archive cannot be unpacked, and the volume is as it was: ${messageOf(error)}`, 400)
+        })
+        await this.#swap(name, next)
+      } finally {
+        await removeVolumeFolder(next)
+      }
+    })
+  }
+
+  /**
+   * Gives the volume an earlier content back, the newest if `steps` is 1, and keeps the present one as the newest.
+   * Resolves with when that content was replaced. Rejects with kubeletRefused.
+   */
+  revert(name: string, steps: number): Promise<number> {
+    return this.#whileClosed(name, async () => {
+      const kept = (await listReplaced(this.#deps.volumesDirectory)).filter(({ volume }) => volume === name)
+      const wanted = kept[kept.length - steps]
+      if (wanted === undefined) throw refuse(`the volume ${name} has no such earlier version (${kept.length} kept)`)
+      await this.#swap(name, wanted.folder)
+      return wanted.replacedMs
+    })
+  }
+
+  async #whileClosed<T>(name: string, change: () => Promise<T>): Promise<T> {
     if (this.#replacing.has(name)) throw refuse(`the volume ${name} is being restored already`)
-    check()
+    this.#checkUnused(name)
     this.#replacing.add(name)
-    const [next, old] = [
-      join(this.#deps.volumesDirectory, newPrefix + name),
-      join(this.#deps.volumesDirectory, oldPrefix + name),
-    ]
     try {
-      await makeVolumeFolder(next)
-      await feed('tar', ['-C', next, '-I', 'gzip', '-x', '-p', ...attributes], archive).catch((error: unknown) => {
-        throw refuse(`the archive cannot be unpacked, and the volume is as it was: ${messageOf(error)}`, 400)
-      })
-      // One that had begun before this did.
-      check()
-      await rename(folder, old).catch(ifMissing(undefined))
-      await rename(next, folder).catch(async (error: unknown) => {
-        await rename(old, folder)
-        throw error
-      })
-      await removeVolumeFolder(old)
+      const unmounted = await whyUnmounted(this.#deps.volumesDirectory)
+      if (unmounted !== undefined) throw refuse(unmounted)
+      return await change()
     } finally {
-      await removeVolumeFolder(next)
       this.#replacing.delete(name)
     }
+  }
+
+  #checkUnused(name: string): void {
+    if (this.#deps.isUsed(this.#folder(name))) throw refuse(`a Pod uses the volume ${name}`)
+  }
+
+  async #swap(name: string, next: string): Promise<void> {
+    const { volumesDirectory } = this.#deps
+    // A Pod whose setup had begun before the volume was closed.
+    this.#checkUnused(name)
+    try {
+      await rename(this.#folder(name), join(volumesDirectory, oldPrefix + name)).catch(ifMissing(undefined))
+      await renameDurably(next, this.#folder(name))
+    } finally {
+      await this.#settle(name)
+    }
+    await recordFolder(volumesDirectory, name)
+  }
+
+  /** Ends a swap, however far it got: the old folder returns, or is kept if the new one has taken its place. */
+  async #settle(volume: string): Promise<void> {
+    const { volumesDirectory, clock } = this.#deps
+    const folder = join(volumesDirectory, oldPrefix + volume)
+    if ((await stat(folder).catch(ifMissing(undefined))) === undefined) return
+    if ((await this.#find(volume)) === undefined) await renameDurably(folder, this.#folder(volume))
+    else await keepReplaced(volumesDirectory, { volume, folder, replacedMs: clock.wallMs() })
   }
 
   #folder(name: string): string {

@@ -49,6 +49,9 @@ export async function typeOfPath(path: string, timeoutMs?: number): Promise<Path
 /** The path without links; undefined if it leads to nothing. Rejects with pathFailed. */
 export const realPathOf = (path: string): Promise<string | undefined> => ask(path, ['readlink', '-e', '-n', '-v'])
 
+/** Whether the path is a file, or a folder with more than hidden entries. Rejects with pathFailed. */
+export const hasContent = async (path: string): Promise<boolean> => ((await ask(path, ['ls', '-UH'])) ?? '') !== ''
+
 /** Makes a folder with those above it; content with one that is there. Rejects with pathFailed. */
 export async function makeFolders(path: string): Promise<void> {
   if ((await ask(path, ['mkdir', '-p', '-m', '755'])) === undefined)

@@ -1,7 +1,9 @@
 // hostPath volumes: a path of the machine, checked or made as its type asks (Kubernetes documentation, hostPath).
+import { isOfProject, oneOffLabel } from '../../objects/pods/projects.ts'
 import { pathFailed, volumeFailed } from '../errors.ts'
 import { makeFile, makeFolders, typeOfPath, type PathType } from './guarded-paths.ts'
-import type { VolumeKind } from './types.ts'
+import { recordMount, whyUnmounted } from './kept/presence.ts'
+import type { VolumeKind, VolumeKindDeps } from './types.ts'
 
 const types: { readonly [type: string]: { readonly words: string; readonly type: PathType } } = {
   Directory: { words: 'a directory', type: 'folder' },
@@ -32,13 +34,20 @@ export async function hostPath(volume: string, path: string, type: string | unde
 }
 
 /** Makes the kind `hostPath`, of Pods and of persistent volumes. What lies there belongs to the machine: it stays, and keeps its owners. */
-export function hostPathKind(): VolumeKind {
+export function hostPathKind({ folders }: VolumeKindDeps): VolumeKind {
   return {
     isReadOnly: false,
     serves: ({ volume, persistent }) => (persistent === undefined ? volume : persistent.spec)?.hostPath !== undefined,
-    setUp: ({ volume, persistent }) => {
+    setUp: async ({ pod, volume, persistent }) => {
       const source = (persistent === undefined ? volume : persistent.spec)?.hostPath
-      return hostPath(volume.name, source?.path ?? '', source?.type)
+      const path = source?.path ?? ''
+      // Other Pods get what Kubernetes specifies, and can ask for the type Directory.
+      const isDeployed = isOfProject(pod) || pod.metadata.labels?.[oneOffLabel] !== undefined
+      const reason = isDeployed ? await whyUnmounted(folders.volumesDirectory, path) : undefined
+      if (reason !== undefined) throw volumeFailed.make({ volume: volume.name, reason })
+      await hostPath(volume.name, path, source?.type)
+      if (isDeployed) await recordMount(folders.volumesDirectory, path)
+      return path
     },
     tearDown: () => Promise.resolve(),
   }

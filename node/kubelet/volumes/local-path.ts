@@ -1,17 +1,19 @@
 // Volumes of the class `local-path`: folders that Shoal itself makes for a claim when the first Pod comes. They outlive
 // the Pods; reclaimer.ts removes them with their PersistentVolume.
-import { chmod, stat } from 'node:fs/promises'
-import { join } from 'node:path'
+import { chmod } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
 import { required } from '../../../protocol/base/assert.ts'
-import type { PersistentVolume, Pod } from '../../objects/generated/core-v1.ts'
+import type { Node, PersistentVolume, Pod } from '../../objects/generated/core-v1.ts'
 import { isOwnVolume } from '../../objects/volumes/classes.ts'
 import { copyWithData, replacedBy, whyClosed } from '../../copies/api.ts'
 import { copyOf, isToBeCopied } from '../../objects/volumes/snapshots.ts'
-import { ifMissing } from '../../platform/failures.ts'
+import { syncFolder } from '../../platform/files/sync.ts'
 import { failedTo, volumeFailed } from '../errors.ts'
 import { GroupOwnership } from './group-ownership.ts'
 import { makeVolumeFolder } from './instant/subvolumes.ts'
-import { takeBack } from './kept/notes.ts'
+import { hasFolder, takeBack } from './kept/notes.ts'
+import { isFolderLost, recordFolder, recordMount, whyUnmounted } from './kept/presence.ts'
+import { isMountPoint } from './mount-table.ts'
 import type { VolumeKind, VolumeKindDeps } from './types.ts'
 
 /** The folder of a volume that Shoal made. Its name is the volume's: a DNS name, and so never a path. */
@@ -19,7 +21,7 @@ export const ownFolder = (volumesDirectory: string, volume: PersistentVolume): s
   join(volumesDirectory, volume.metadata.name ?? '')
 
 /** Makes the kind of volumes that Shoal provides. */
-export function localPathKind({ folders, contents, recorder }: VolumeKindDeps): VolumeKind {
+export function localPathKind({ folders, contents, recorder, node }: VolumeKindDeps): VolumeKind {
   const ownership = new GroupOwnership(recorder)
   return {
     isReadOnly: false,
@@ -38,10 +40,12 @@ export function localPathKind({ folders, contents, recorder }: VolumeKindDeps): 
       const failed = failedTo(volume.name, 'make its folder')
       const refusal =
         whyClosedTo(pod, own) ??
-        (await whyLost(own, folder).catch(failed)) ??
+        (await whyLost(own, folders.volumesDirectory, node?.()).catch(failed)) ??
         (await takeBack(folders.volumesDirectory, own).catch(failed))
       if (refusal !== undefined) throw volumeFailed.make({ volume: volume.name, reason: refusal })
       await makeFolder(folder).catch(failed)
+      await recordFolder(folders.volumesDirectory, own.metadata.name ?? '').catch(failed)
+      if (await isMountPoint(folder)) await recordMount(folders.volumesDirectory, folder)
       await ownership.give(pod, volume.name, folder)
       return folder
     },
@@ -57,18 +61,30 @@ function whyClosedTo(pod: Pod, volume: PersistentVolume): string | undefined {
   return closed === undefined || keepsIt ? undefined : `${volume.metadata.name} ${closed}`
 }
 
-/**
- * A machine with a new disk and its old name must not begin empty: its next copies would push out those that have the
- * data.
- */
-async function whyLost(volume: PersistentVolume, folder: string): Promise<string | undefined> {
+/** A volume whose disk is new or not mounted must not begin empty: its next copies would push out the good ones. */
+async function whyLost(
+  volume: PersistentVolume,
+  directory: string,
+  node: Node | undefined,
+): Promise<string | undefined> {
+  const { name = '' } = volume.metadata
+  if (await hasFolder(directory, name)) return whyUnmounted(directory, ownFolder(directory, volume))
+  const unmounted = await whyUnmounted(directory)
+  if (unmounted !== undefined) return unmounted
+  const gone = `its folder ${ownFolder(directory, volume)} is gone`
+  const claim = `${volume.spec?.claimRef?.namespace}/${volume.spec?.claimRef?.name}`
+  const mount = 'If its disk is not mounted, mount it'
   const copy = copyWithData(volume)
-  if (copy === undefined || (await stat(folder).then(() => true, ifMissing(false)))) return undefined
-  const { namespace, name } = volume.spec?.claimRef ?? {}
-  return `its folder ${folder} is gone. To go on from the copy of ${copy.at}: shoal volume recover ${namespace}/${name}`
+  if (copy !== undefined)
+    return `${gone}. To go on from the copy of ${copy.at}: shoal volume recover ${claim}. ${mount} instead`
+  if (!(await isFolderLost(directory, name, node))) return undefined
+  return `${gone}. ${mount}. If the data is lost, begin empty: run \`shoal volume abandon ${claim} --force\`, then delete this Pod`
 }
 
 /** Every user may write into a new folder, as into an emptyDir; later its owners decide. */
 export async function makeFolder(folder: string): Promise<void> {
-  if (await makeVolumeFolder(folder)) await chmod(folder, 0o777)
+  if (!(await makeVolumeFolder(folder))) return
+  await chmod(folder, 0o777)
+  await syncFolder(folder)
+  await syncFolder(dirname(folder))
 }

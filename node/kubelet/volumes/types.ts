@@ -3,7 +3,7 @@
 import type { Clock } from '../../base/clock.ts'
 import type { EventRecorder } from '../../client/event-recorder.ts'
 import type { Transport } from '../../client/types.ts'
-import type { PersistentVolume, Pod, Volume } from '../../objects/generated/core-v1.ts'
+import type { Node, PersistentVolume, Pod, Volume } from '../../objects/generated/core-v1.ts'
 import type { PodObjects } from '../objects-reader.ts'
 import type { DownwardContext } from '../spec/downward.ts'
 import type { VolumeContents } from './contents.ts'
@@ -50,6 +50,8 @@ export interface VolumeKindDeps {
   readonly recorder?: EventRecorder | undefined
   readonly folders: VolumeFolders
   readonly contents: Pick<VolumeContents, 'isReplacing'>
+  /** This peer's Node, as far as it is known. */
+  readonly node?: () => Node | undefined
   /** The Pod's folder on disk. */
   readonly podDirectory: (podUid: string) => string
 }

@@ -65,7 +65,7 @@ export class Volumes {
     this.#folders = folders
     this.#exclusive = new ExclusiveVolumes(folders.podsDirectory)
     const isUsed = (folder: string): boolean => this.#ready.list().some(({ path }) => path === folder)
-    this.contents = new VolumeContents({ isUsed, instants: deps.instants, volumesDirectory: folders.volumesDirectory })
+    this.contents = new VolumeContents({ isUsed, clock: deps.clock, instants: deps.instants, volumesDirectory: folders.volumesDirectory })
     this.#kinds = makeVolumeKinds({ ...deps, contents: this.contents, folders, podDirectory: (podUid) => this.podDirectory(podUid) })
   }
 

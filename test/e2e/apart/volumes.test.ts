@@ -131,6 +131,8 @@ describe('e2e / volumes', function () {
     match((await cluster.shoal('volume', 'restore', 'default/kept', folder, '--yes')).stderr, /is used by first/)
     await end('first')
     equal((await cluster.shoal('volume', 'restore', 'default/kept', folder, '--yes')).stderr, `Cluster: shoal up (${cluster.home})\n${migrationNote}\n`)
+    // The second revert undoes the first.
+    for (let count = 0; count < 2; count++) match((await cluster.shoal('volume', 'revert', 'default/kept')).stdout, /has the data that was replaced at/)
     await cluster.kubectl.ok(['apply', '-f', '-'], claimOf('again', 'dataSource: { apiGroup: snapshot.storage.k8s.io, kind: VolumeSnapshot, name: then }, '))
     await start('second', 'kept')
     await start('third', 'again')

@@ -54,14 +54,14 @@ export const areas: readonly Area[] = [
     sources: [
       'node/backup/places/{image-lists,marks,read-back,thinning}.ts',
       'node/backup/images/{blobs,named}.ts',
-      'node/backup/state/{saving-volumes,tidying}.ts',
+      'node/backup/state/{earlier,saving-volumes,tidying}.ts',
       'node/backup/volumes/saving.ts',
       'node/copies/repository/place-files.ts',
     ],
     tests: [
       'test/node/backup/images/guards.test.ts',
       'test/node/backup/places/{guards,thinning}.test.ts',
-      'test/node/backup/state/{saving-volumes,tidying}.test.ts',
+      'test/node/backup/state/{earlier,saving-volumes,tidying}.test.ts',
     ],
   },
   {
@@ -83,7 +83,7 @@ export const areas: readonly Area[] = [
     name: 'undo',
     sources: [
       'node/undo/{acting,claim-data,selecting,undo-plan,writers}.ts',
-      'node/kubelet/volumes/kept/{kept-folders,notes,plan}.ts',
+      'node/kubelet/volumes/kept/{kept-folders,notes,plan,replaced}.ts',
     ],
     tests: [
       'test/node/undo/{acting,claim-plan,selecting,undo-plan,wishes,writers}.test.ts',

@@ -15,6 +15,7 @@ import { syncFileSystem } from '../../../platform/files/sync.ts'
 import { runCommand } from '../../../platform/processes.ts'
 import { pathFailed } from '../../errors.ts'
 import { InOrder } from '../../in-order.ts'
+import { isFolderLost, whyUnmounted } from '../kept/presence.ts'
 import { noInstant } from './errors.ts'
 import { Freezer, type FrozenWork, type Standstill } from './freezing/freezer.ts'
 import { saidMostChars } from './limits.ts'
@@ -170,8 +171,12 @@ export class Instants implements VolumeInstants {
     for (const folder of [instantFolders, instantNotes, instantStamps])
       await mkdir(join(this.#volumesDirectory, folder), { recursive: true, mode: 0o700 })
     const atMs = this.#deps.clock.wallMs()
+    const unmounted = await whyUnmounted(this.#volumesDirectory, places.folder)
+    if (unmounted !== undefined) throw pathFailed.make({ path: places.folder, reason: unmounted })
     const found = await lstat(places.folder).catch(ifMissing(undefined))
     if (found === undefined) {
+      if (await isFolderLost(this.#volumesDirectory, places.name, this.#deps.node()))
+        throw pathFailed.make({ path: places.folder, reason: 'it is gone: check that its disk is mounted' })
       await this.#remove(places)
       await makeVolumeFolder(places.instant)
       await chmod(places.instant, 0o777)

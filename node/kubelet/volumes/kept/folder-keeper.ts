@@ -1,6 +1,6 @@
 // Looks after the folders of this peer as a whole: keeps those of deleted volumes, has all measured, and says on the
 // Node what there is. It has no timer: the kubelet has it look. A peer without volumes in a cluster without deleted
-// ones reads and writes nothing.
+// ones writes nothing.
 import type { Clock } from '../../../base/clock.ts'
 import { CoalescedRun } from '../../../base/coalesced-run.ts'
 import type { Logger } from '../../../base/logger.ts'
@@ -21,6 +21,8 @@ import { homeOf } from '../../../objects/volumes/matching.ts'
 import { reclaimRetryMs } from '../../limits.ts'
 import { KeptFolders } from './kept-folders.ts'
 import { unwanted } from './plan.ts'
+import { recordFolders, recordMount } from './presence.ts'
+import { expireReplaced } from './replaced.ts'
 import { FolderSizes } from './sizes.ts'
 
 /** What tells how far `shoal undo` reaches. */
@@ -43,12 +45,14 @@ export interface FolderKeeperDeps extends UndoReach {
 export class FolderKeeper {
   readonly #deps: FolderKeeperDeps
   readonly #nodeName: string
+  readonly #directory: string
   readonly #kept: KeptFolders
   readonly #sizes: FolderSizes
   readonly #removals = new Slots(1)
   readonly #tidying: CoalescedRun
   readonly #measuring: CoalescedRun
   readonly #reporting: CoalescedRun
+  #isMountRecorded = false
   #loaded: Promise<void> | undefined
 
   constructor(
@@ -57,6 +61,7 @@ export class FolderKeeper {
   ) {
     this.#deps = deps
     this.#nodeName = nodeName
+    this.#directory = volumesDirectory
     this.#sizes = new FolderSizes(deps.clock, volumesDirectory)
     const sizeOf = (volume: string): number | undefined => folderReportOf(this.#node())?.sizes.get(volume)
     const volume = (name: string): PersistentVolume | undefined => {
@@ -100,7 +105,9 @@ export class FolderKeeper {
   /** Removes the oldest kept folders while the disk is short. Answers whether it removed any. */
   async makeRoom(shortFolder?: string): Promise<boolean> {
     await this.#load()
-    const hasRemoved = await this.#removals.run(() => this.#kept.makeRoom(shortFolder))
+    const hasRemoved = await this.#removals.run(
+      async () => (await this.#kept.makeRoom(shortFolder)) || this.#kept.makeRoomFromReplaced(shortFolder),
+    )
     if (hasRemoved) this.#reporting.changed()
     return hasRemoved
   }
@@ -136,6 +143,13 @@ export class FolderKeeper {
     for (const { volume } of unwanted(view))
       await this.#kept.remove(volume, 'it was purged, or undo does not reach it any more')
     this.#reporting.changed()
+    const living = this.#living()
+    await recordFolders(this.#directory, living)
+    if (living.length > 0 && !this.#isMountRecorded) {
+      await recordMount(this.#directory)
+      this.#isMountRecorded = true
+    }
+    await expireReplaced(this.#directory, living, view.nowMs)
   }
 
   async #measure(): Promise<void> {

@@ -6,8 +6,10 @@ import type { Logger } from '../../../base/logger.ts'
 import type { PersistentVolume } from '../../../objects/generated/core-v1.ts'
 import { type DeletedVolume, notKeptAnnotation } from '../../../objects/volumes/deleted.ts'
 import { expecting } from '../../../platform/failures.ts'
+import { keptLeastMs } from './limits.ts'
 import { beginRemoval, dropNote, finishRemoval, hasFolder, type Note, readNotes, writeNote } from './notes.ts'
 import { type DiskRoom, isShort } from './plan.ts'
+import { listReplaced, removeReplaced } from './replaced.ts'
 
 export interface KeptFoldersDeps {
   readonly clock: Pick<Clock, 'wallMs'>
@@ -117,6 +119,21 @@ export class KeptFolders {
       if (!this.#notes.has(volume)) freedBytes += bytes
     }
     return this.#notes.size < before
+  }
+
+  /**
+   * The same for the oldest data that a restore has replaced. In its first hour that goes only for `shortFolder`, so
+   * that a restore which fills the disk can still be reverted.
+   */
+  async makeRoomFromReplaced(shortFolder: string | undefined): Promise<boolean> {
+    const [oldest] = await listReplaced(this.#directory)
+    if (oldest === undefined) return false
+    const isKnownShort = shortFolder !== undefined && (await isSameDisk(shortFolder, this.#directory))
+    const isRecent = this.#deps.clock.wallMs() - oldest.replacedMs < keptLeastMs
+    if (!isKnownShort && (isRecent || !isShort(await roomOf(this.#directory)))) return false
+    this.#deps.logger.info('replaced data of a volume is removed: the disk is nearly full', { volume: oldest.volume })
+    await removeReplaced(this.#directory, oldest)
+    return true
   }
 
   /** Its uid says nothing: a restore brings a volume back under the one that it had. */

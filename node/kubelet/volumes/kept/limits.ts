@@ -2,6 +2,8 @@
 
 /** A folder stays so long whatever the journals say: the other peers need a moment to tell how far theirs reach. */
 export const keptLeastMs = 3_600_000
+/** What `shoal volume restore` has replaced stays so long, unless the disk is short. */
+export const replacedKeptMs = 3 * 24 * 3_600_000
 /**
  * Folders of deleted volumes on one peer; beyond that the oldest go. With `sizesMost` it fits into the annotations of a
  * Node.

@@ -57,6 +57,7 @@ const changing = [
   'overlay vxlan',
   'recover --alone',
   'volume restore a/b FILE --yes',
+  'volume revert a/b',
   'volume recover a/b',
   'volume move a/b --to c',
   'volume cancel a/b',

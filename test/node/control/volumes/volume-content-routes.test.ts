@@ -39,5 +39,10 @@ describe('control / volumes / volume content routes', () => {
     await rejects(ask('GET /volumes/content', 'default/far'), /n2.*its address is not known/)
     await rejects(ask('GET /volumes/content', 'default/data'), { code: 'SHOAL_OTHER_PEER_FAILED' })
     await rejects(ask('POST /volumes/content', 'default/data'), /the volume of default\/data is used by web/)
+    await rejects(ask('POST /volumes/revert', 'default/data'), /is used by web/)
+    const closed = { annotations: { ...own.annotations, 'shoal.dev/replaced-by': 'next' } }
+    api.put('/api/v1/namespaces/default/persistentvolumeclaims', bound('moving', 'm'))
+    api.put('/api/v1/persistentvolumes', makeVolume('m', { nodeAffinity: onNode('n1') }, closed))
+    await rejects(ask('POST /volumes/content', 'default/moving'), { code: 'SHOAL_VOLUME_BUSY' })
   })
 })

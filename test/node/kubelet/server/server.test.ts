@@ -70,7 +70,7 @@ describe('kubelet / server', () => {
       loadImage: async (archive: Readable) => {
         for await (const chunk of archive) loaded += String(chunk)
       },
-      volumes: { archive: () => Promise.reject(new TypeError('no volume')), replace: () => Promise.resolve() }, archiveOf: (image) => Promise.resolve(image === 'web:1' ? () => Promise.resolve(Readable.from(['arch', 'ive'])) : undefined),
+      volumes: { archive: () => Promise.reject(new TypeError('no volume')), replace: () => Promise.resolve(), revert: () => Promise.resolve(0) }, archiveOf: (image) => Promise.resolve(image === 'web:1' ? () => Promise.resolve(Readable.from(['arch', 'ive'])) : undefined),
       packageFile: (hash) => (hash === 'ab' ? join(logs, 'package') : undefined),
     }, { port: 0, listenAddress: '127.0.0.1', certificates: certificates.server })
     await server.start()
@@ -93,7 +93,7 @@ describe('kubelet / server', () => {
 
   it('names a port that is taken', async () => {
     const second = new KubeletServer({
-      access, runtime, clock, logger: silentLogger, metrics: { text: () => Promise.resolve('kubelet_running_pods 1\n') }, waitEndpointOut: () => Promise.resolve(true), pods: () => [], logFolder: () => '/nowhere', pastUse: () => ({ spanMs: 0, node: [], pods: {} }), stats: () => stats, ...texts, loadImage: () => Promise.resolve(), volumes: { archive: () => Promise.reject(new TypeError('no volume')), replace: () => Promise.resolve() }, archiveOf: () => Promise.resolve(undefined),
+      access, runtime, clock, logger: silentLogger, metrics: { text: () => Promise.resolve('kubelet_running_pods 1\n') }, waitEndpointOut: () => Promise.resolve(true), pods: () => [], logFolder: () => '/nowhere', pastUse: () => ({ spanMs: 0, node: [], pods: {} }), stats: () => stats, ...texts, loadImage: () => Promise.resolve(), volumes: { archive: () => Promise.reject(new TypeError('no volume')), replace: () => Promise.resolve(), revert: () => Promise.resolve(0) }, archiveOf: () => Promise.resolve(undefined),
     }, { port: server.port(), listenAddress: '127.0.0.1', certificates: certificates.server })
     await rejects(second.start(), kubeletCannotListen.is)
   })

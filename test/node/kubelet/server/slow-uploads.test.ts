@@ -38,7 +38,11 @@ describe('kubelet / server / slow uploads', () => {
         containerMetrics: nothing,
         probeMetrics: () => '',
         healthMetrics: () => '',
-        volumes: { archive: () => Promise.reject(new TypeError('no volume')), replace: () => Promise.resolve() },
+        volumes: {
+          archive: () => Promise.reject(new TypeError('no volume')),
+          replace: () => Promise.resolve(),
+          revert: () => Promise.resolve(0),
+        },
         archiveOf: () => Promise.resolve(undefined),
         packageFile: () => undefined,
         images: {

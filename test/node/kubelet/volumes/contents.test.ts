@@ -1,5 +1,6 @@
 // Archives of volumes, out and in again, on real folders. Needs root, for owners.
 import { deepEqual, equal, rejects } from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
 import {
   chownSync,
   existsSync,
@@ -14,6 +15,7 @@ import {
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
+import { gzipSync } from 'node:zlib'
 import { VolumeContents } from '../../../../node/kubelet/volumes/contents.ts'
 import { InstantBench } from '../../../support/instant/bench.ts'
 
@@ -29,6 +31,7 @@ describe('kubelet / volumes / contents', () => {
     folder = bench.volumesDirectory
     used = ''
     contents = new VolumeContents({
+      clock: { wallMs: () => 5 },
       isUsed: (path) => path === used,
       instants: bench.instants,
       volumesDirectory: folder,
@@ -51,7 +54,10 @@ describe('kubelet / volumes / contents', () => {
       [readFileSync(join(folder, 'pvc-1/data'), 'utf8'), uid, gid, mode & 0o7777, statSync(join(folder, 'pvc-1')).gid],
       ['good', 999, 998, 0o640, 998],
     )
-    deepEqual([readdirSync(join(folder, 'pvc-1')), readdirSync(folder)], [['data'], ['.instants', 'pvc-1']])
+    deepEqual(
+      [readdirSync(join(folder, 'pvc-1')), readdirSync(folder)],
+      [['data'], ['.instants', '.replaced', 'pvc-1']],
+    )
   })
   it('stay as they are when an archive is cut off, or none at all', async () => {
     const archive = await saved()
@@ -59,6 +65,29 @@ describe('kubelet / volumes / contents', () => {
       await rejects(contents.replace('pvc-1', Readable.from([part])), /the volume is as it was: tar/)
     }
     deepEqual([readFileSync(join(folder, 'pvc-1/data'), 'utf8'), readdirSync(folder)], ['good', ['.instants', 'pvc-1']])
+  })
+  it('stay as they are when the sender of a plain archive fails, even between two entries', async () => {
+    writeFileSync(join(root, 'zeros'), Buffer.alloc(1024))
+    const whole = execFileSync('tar', ['-C', root, '-c', 'zeros'])
+    const restore = (tar: Buffer): Promise<void> => contents.replace('pvc-1', Readable.from([gzipSync(tar)]))
+    for (const size of [0, 100, 512, 1024, 1536, 1600]) await rejects(restore(whole.subarray(0, size)), /is as it was/)
+    await rejects(restore(execFileSync('tar', ['-c', '-T', '/dev/null'])), /the archive has no entries/)
+    deepEqual(readdirSync(join(folder, 'pvc-1')), ['data'])
+    await restore(whole)
+    deepEqual(readdirSync(join(folder, 'pvc-1')), ['zeros'])
+  })
+  it('can be reverted after several restores, and the revert too', async () => {
+    const file = join(folder, 'pvc-1/data')
+    const archive = await saved()
+    for (const text of ['first', 'second']) {
+      writeFileSync(file, text)
+      await contents.replace('pvc-1', Readable.from([archive]))
+    }
+    for (const steps of [0, 3]) await rejects(contents.revert('pvc-1', steps), /no such earlier version \(2 kept/)
+    await rejects(contents.revert('pvc-2', 1), /0 kept/)
+    deepEqual([await contents.revert('pvc-1', 2), readFileSync(file, 'utf8')], [5, 'first'])
+    await contents.revert('pvc-1', 1)
+    equal(readFileSync(file, 'utf8'), 'good')
   })
   it('stay as they are while a Pod has them', async () => {
     used = join(folder, 'pvc-1')
@@ -77,7 +106,8 @@ describe('kubelet / volumes / contents', () => {
     mkdirSync(join(folder, '.old-pvc-1'))
     mkdirSync(join(folder, '.copy-pvc-1-5'))
     await contents.tidy()
-    deepEqual(readdirSync(folder), ['pvc-1', 'pvc-2'])
+    deepEqual(readdirSync(folder), ['.replaced', 'pvc-1', 'pvc-2'])
+    deepEqual(readdirSync(join(folder, '.replaced')), ['pvc-1@5'])
     equal(existsSync(join(folder, 'pvc-1/data')), true)
   })
 })

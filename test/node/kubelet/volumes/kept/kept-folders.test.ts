@@ -9,9 +9,10 @@ import { join } from 'node:path'
 import { silentLogger } from '../../../../../node/base/logger.ts'
 import { imageRemovalFromShare } from '../../../../../node/kubelet/limits.ts'
 import { KeptFolders } from '../../../../../node/kubelet/volumes/kept/kept-folders.ts'
-import { keptLeastMs } from '../../../../../node/kubelet/volumes/kept/limits.ts'
+import { keptLeastMs, replacedKeptMs } from '../../../../../node/kubelet/volumes/kept/limits.ts'
 import { beginRemoval, takeBack } from '../../../../../node/kubelet/volumes/kept/notes.ts'
 import { isShort, unwanted } from '../../../../../node/kubelet/volumes/kept/plan.ts'
+import { expireReplaced, keepReplaced, listReplaced } from '../../../../../node/kubelet/volumes/kept/replaced.ts'
 import type { PersistentVolume } from '../../../../../node/objects/generated/core-v1.ts'
 import {
   notKeptAnnotation,
@@ -120,10 +121,30 @@ describe('kubelet / volumes / kept / kept folders', () => {
     }
   })
 
+  const replace = (name: string, replacedMs: number): Promise<void> =>
+    keepReplaced(home, { volume: name, replacedMs, folder: mkdtempSync(join(home, '.old-')) })
+  const replaced = (): string[] => readdirSync(join(home, '.replaced'))
+
+  it('keeps replaced data in order for three days, while its volume exists or can come back', async () => {
+    for (const time of [9, 1]) await replace('v', time)
+    for (const name of ['living', 'purged']) await replace(name, 10)
+    deepEqual(
+      (await listReplaced(home)).map(({ replacedMs }) => replacedMs),
+      [9, 10, 10, 10],
+    )
+    await expireReplaced(home, ['living'], 9 + replacedKeptMs)
+    deepEqual(replaced(), ['living@10', 'v@10'])
+    mkdirSync(join(home, '.replaced/.removing'))
+    equal((await listReplaced(home)).length, 2)
+    await expireReplaced(home, ['living'], 10)
+    deepEqual(replaced(), ['living@10', 'v@10'])
+  })
+
   // folder-keeper.test.ts fills a real disk, for which it must be allowed to mount one.
   describe('making room', () => {
     function haveFree(bavail: number, otherDisk = {}): void {
       const disk = { type: 1, bsize: 1, blocks: 1000, bavail, files: 0, ffree: 0 }
+      mock.restoreAll()
       mock.method(files, 'statfs', async (path: string) => (path === home ? disk : { ...disk, ...otherDisk }))
       syncBuiltinESMExports()
     }
@@ -144,6 +165,21 @@ describe('kubelet / volumes / kept / kept folders', () => {
     it('removes nothing from a roomy disk, and one folder if a write has failed there', async () => {
       haveFree(900)
       deepEqual([await kept.makeRoom(undefined), await kept.makeRoom(home), left()], [false, true, ['w']])
+    })
+
+    it('removes replaced data from a short disk after an hour, and sooner only if a write has failed', async () => {
+      equal(await kept.makeRoomFromReplaced(home), false)
+      await replace('v', nowMs)
+      await replace('w', nowMs + 1)
+      haveFree(0, { type: 2 })
+      equal(await kept.makeRoomFromReplaced('elsewhere'), false)
+      deepEqual([await kept.makeRoomFromReplaced(home), replaced().map(([name]) => name)], [true, ['w']])
+      nowMs += keptLeastMs
+      haveFree(900)
+      equal(await kept.makeRoomFromReplaced(undefined), false)
+      haveFree(0)
+      nowMs = ((await listReplaced(home))[0]?.replacedMs ?? 0) + keptLeastMs - 1
+      deepEqual([await kept.makeRoomFromReplaced(undefined), replaced()], [true, []])
     })
 
     it('does not count a folder that is in use as freed', async () => {
