@@ -330,7 +330,7 @@ function waitingCause(looked: Looked, waiting: Waits): Cause | undefined {
   return {
     level,
     what: sentence('Its containers cannot be prepared', held ?? message),
-    remedy: 'If something is missing, create it; the Pod then starts by itself.',
+    remedy: 'Provide what is missing; the Pod then starts by itself.',
   }
 }
 

@@ -86,7 +86,7 @@ describe('cli / words of Pods', () => {
       '  No Node can take it: no Node has room',
       'web-4 on peer-2:',
       '  Its containers cannot be prepared: secret "new" not found',
-      '    If something is missing, create it; the Pod then starts by itself.',
+      '    Provide what is missing; the Pod then starts by itself.',
     ])
   })
 
