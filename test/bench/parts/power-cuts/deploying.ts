@@ -95,6 +95,7 @@ export const pull: Activity = {
     const registry = cleanUp.adopt(await DockerRegistry.start(), (started) => started.stop())
     const auths = { [registry.host]: { auth: registryAuth } }
     const login = shop.cluster.file('config.json', JSON.stringify({ auths }))
+    shop.environment['DOCKER_CONFIG'] = shop.cluster.home
     // The registry is on the machine's loopback, which is new after each boot.
     shop.onBoot = async () => {
       const pid = (await shop.cluster.local.pids()).get(server)?.machinePid

@@ -52,7 +52,7 @@ export class Shop {
   private constructor(cluster: TestCluster, disks: Disks) {
     this.cluster = cluster
     this.disks = disks
-    const own = { SHOAL_HOME: cluster.home, KUBECONFIG: cluster.kubeconfig, DOCKER_CONFIG: cluster.home }
+    const own = { SHOAL_HOME: cluster.home, KUBECONFIG: cluster.kubeconfig }
     this.environment = { ...buildahIn(this.path('builder')), ...own }
   }
 
