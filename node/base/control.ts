@@ -445,5 +445,6 @@ export interface DrainReport {
   readonly claims?: readonly string[]
   /** Other reasons why the node cannot leave. */
   readonly obstacles?: readonly string[]
+  readonly warnings?: readonly string[]
   readonly waits?: readonly DrainWait[]
 }

@@ -106,7 +106,7 @@ export async function moveOffGuest(peer: LeavingGuest['peer'], begins: boolean):
 }
 
 /** Has a full peer take one step of the guest's drain. Throws SHOAL_NO_FULL_PEER. */
-export async function drainGuest(peer: LeavingGuest['peer'], request: unknown): Promise<DrainReport> {
+export async function drainGuest(peer: Pick<Peer, 'askFullPeer'>, request: unknown): Promise<DrainReport> {
   const reply = await peer.askFullPeer(Buffer.from(JSON.stringify({ what: drainTopic, request })))
   if (!('frame' in reply)) throw noFullPeer.make({ why: reply.why })
   const report = parseObject(reply.frame)

@@ -73,7 +73,7 @@ export const mayImport: { readonly [zone: string]: readonly string[] } = {
   'node/acme/model': ['node/public-dns/model', 'node/base', 'node/ingress/model', 'node/objects', 'protocol/base'],
   'node/cel': ['node/base', 'node/objects', 'protocol/base'],
   // Its routes answer for all other parts, so it lies directly below the daemon.
-  'node/control': ['node/public-dns/model', 'node/backup/model', 'node/programs', 'node/programs/model', 'node/network', 'node/images/model', 'node/apiserver', 'node/backup', 'node/backup/state', 'node/base', 'node/client', 'node/copies', 'node/copies/api.ts', 'node/identity', 'node/kubelet', 'node/kubelet/remote', 'node/objects', 'node/peer', 'node/platform', 'node/store', 'node/telemetry', 'node/tunnel/member', 'node/undo', 'node/upgrade', 'node/why', 'node:*', 'protocol/base', 'protocol/engine', 'protocol/message'],
+  'node/control': ['node/scheduler', 'node/public-dns/model', 'node/backup/model', 'node/programs', 'node/programs/model', 'node/network', 'node/images/model', 'node/apiserver', 'node/backup', 'node/backup/state', 'node/base', 'node/client', 'node/copies', 'node/copies/api.ts', 'node/identity', 'node/kubelet', 'node/kubelet/remote', 'node/objects', 'node/peer', 'node/platform', 'node/store', 'node/telemetry', 'node/tunnel/member', 'node/undo', 'node/upgrade', 'node/why', 'node:*', 'protocol/base', 'protocol/engine', 'protocol/message'],
   'node/copies/api.ts': ['node/copies/model'],
   'node/copies/model': ['node/base', 'node/objects', 'protocol/base'],
   'node/guests': ['node/apiserver', 'node/base', 'node/client', 'node/control', 'node/copies/api.ts', 'node/images', 'node/kubelet', 'node/kubelet/remote', 'node/objects', 'node/peer', 'node:*', 'protocol/base', 'protocol/engine'],

@@ -2,22 +2,22 @@
 import { keyOf } from '../../client/object-cache.ts'
 import type { Node, Pod } from '../../objects/generated/core-v1.ts'
 import type { PodDisruptionBudget } from '../../objects/generated/policy-v1.ts'
+import { lonePublicMachine } from '../../objects/node-address.ts'
 import { isPodActive } from '../../objects/pods/lifecycle.ts'
 import { allowsNode } from '../../objects/pods/node-match.ts'
-import { hasOtherNode, isReplaceable } from '../../objects/pods/shutdown.ts'
+import { awaitsSuccessor, hasOtherNode, isReplaceable } from '../../objects/pods/shutdown.ts'
 import { untoleratedTaint } from '../../objects/pods/tolerations.ts'
 import { claimKeysOf } from '../../objects/volumes/claims.ts'
+import { isSystemPath } from '../../objects/volumes/writers.ts'
+import { forecaster } from '../../scheduler/placing/forecast.ts'
 import { sharesOf } from '../../upgrade/budget-shares.ts'
 import type { DrainView, Workload } from './view.ts'
-
-/** Every machine has its own of these, and they hold no data of an application. */
-const systemPath = /^\/(dev|proc|sys|run|var\/run|var\/log|lib\/modules|etc\/localtime|etc\/timezone)(\/|$)/
 
 function writableHostPaths({ spec }: Pod): readonly string[] {
   const mounts = (spec?.containers ?? []).flatMap(({ volumeMounts }) => volumeMounts ?? [])
   const writable = new Set(mounts.filter(({ readOnly }) => readOnly !== true).map(({ name }) => name))
   const volumes = (spec?.volumes ?? []).filter(({ name }) => writable.has(name))
-  return volumes.flatMap(({ hostPath }) => hostPath?.path ?? []).filter((path) => !systemPath.test(path))
+  return volumes.flatMap(({ hostPath }) => hostPath?.path ?? []).filter((path) => !isSystemPath(path))
 }
 
 function isStuck({ pods, isPinned }: Workload, { name, nodes }: DrainView): boolean {
@@ -39,6 +39,29 @@ export function obstaclesOf(view: DrainView): readonly string[] {
     ...stuck.map(({ name }) => `no other node can run ${name}: check its placement, and \`kubectl get nodes\``),
     ...view.pods.filter(isReplaceable).flatMap(folders),
   ]
+}
+
+/** Pods that must stop first, and whose successors would not be scheduled. `pods` are those of the whole cluster. */
+export function roomObstacles({ name, nodes, workloads }: DrainView, pods: readonly Pod[]): readonly string[] {
+  const moving = ({ pods: own }: Workload): readonly Pod[] =>
+    own.filter((pod) => pod.spec?.nodeName === name && isPodActive(pod) && !awaitsSuccessor(pod))
+  const others = nodes.filter(({ metadata }) => metadata.name !== name)
+  const stopping = pods.filter(({ spec }) => spec?.nodeName === name)
+  // Volumes are left out, since they move too.
+  const forecast = forecaster({ nodes: others, pods, claims: [], volumes: [] }, stopping)
+  const inOrder = workloads.toSorted((a, b) => Number(b.startsFirst) - Number(a.startsFirst))
+  return inOrder.flatMap((workload) =>
+    moving(workload).flatMap(({ metadata, spec }) => {
+      const result = forecast({ metadata, spec: { containers: [], ...spec, nodeName: undefined } })
+      return 'why' in result && !workload.startsFirst ? [`no other node can run ${workload.name}: ${result.why}`] : []
+    }),
+  )
+}
+
+/** What does not keep the node from leaving: a router may forward ports to the others without Shoal's knowledge. */
+export function warningsOf({ name, nodes }: DrainView): readonly string[] {
+  if (lonePublicMachine(nodes) !== name) return []
+  return [`${name} is the only node with a public address. Visitors from the Internet may not reach the others.`]
 }
 
 /** The Pods of volumes that move all stop at about the same time, so their budgets must allow that beforehand. */

@@ -2,7 +2,7 @@
 import type { DrainWait } from '../../base/control.ts'
 import { keyOf } from '../../client/object-cache.ts'
 import type { Pod } from '../../objects/generated/core-v1.ts'
-import { awaitsSuccessor } from '../../objects/leaving.ts'
+import { awaitsSuccessor } from '../../objects/pods/shutdown.ts'
 import { isPodActive, isPodAvailable, podCondition } from '../../objects/pods/lifecycle.ts'
 import { placingMs, successorReadySeconds } from './limits.ts'
 import type { DrainView, Workload } from './view.ts'

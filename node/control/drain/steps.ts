@@ -8,13 +8,13 @@ import { evictPod } from '../../client/eviction.ts'
 import { keyOf } from '../../client/object-cache.ts'
 import { nodes, podDisruptionBudgets, pods } from '../../client/resource-types.ts'
 import type { Node, Pod } from '../../objects/generated/core-v1.ts'
-import { awaitsSuccessor, isLeavingNode, leavingAnnotation } from '../../objects/leaving.ts'
+import { awaitsSuccessor, isLeavingNode, leavingAnnotation } from '../../objects/pods/shutdown.ts'
 import { parseObject, strings } from '../../peer/records.ts'
 import { publishedTtlMs } from '../../public-dns/model/status.ts'
 import { movableAt } from '../volumes/moving-off.ts'
 import { claimsAt } from '../volumes/volume-routes.ts'
 import { dnsRemovalMs, startingMs } from './limits.ts'
-import { budgetObstacles, obstaclesOf } from './obstacles.ts'
+import { budgetObstacles, obstaclesOf, roomObstacles, warningsOf } from './obstacles.ts'
 import { endOf, planDrain } from './plan.ts'
 import { type DrainView, readView } from './view.ts'
 
@@ -75,9 +75,11 @@ async function evict(client: Client, pod: Pod): Promise<DrainWait> {
 async function check(client: Client, view: DrainView): Promise<DrainReport> {
   const movable = (await movableAt(client, view.name)).map(keyOf)
   const { items: budgets } = await client.resource(podDisruptionBudgets).list()
+  const obstacles = [...obstaclesOf(view), ...budgetObstacles(view.pods, movable, budgets)]
   return {
     claims: (await claimsAt(client, view.name)).filter((claim) => !movable.includes(claim)),
-    obstacles: [...obstaclesOf(view), ...budgetObstacles(view.pods, movable, budgets)],
+    obstacles: obstacles.length > 0 ? obstacles : roomObstacles(view, (await client.resource(pods).list()).items),
+    warnings: warningsOf(view),
   }
 }
 

@@ -82,7 +82,7 @@ export async function readView(
 ): Promise<DrainView> {
   const { items: nodes } = await client.resource(types.nodes).list()
   const { items } = await client.resource(types.pods).list({ fieldSelector: `spec.nodeName=${name}` })
-  const pods = items.filter((pod) => !isPodTerminal(pod) && !belongsToMachine(pod))
+  const pods = items.filter((pod) => pod.spec?.nodeName === name && !isPodTerminal(pod) && !belongsToMachine(pod))
   const ids = new Set([...served, ...pods.filter(isReplaceable).filter(isPodReady).map(workloadIdOf)])
   const workloads: Workload[] = []
   for (const namespace of new Set([...ids].flatMap((id) => /^[a-z\d-]+(?=\/)/.exec(id)?.[0] ?? [])))

@@ -4,7 +4,7 @@
 import { isEqual } from '../../objects/access.ts'
 import type { ReplicaSet, ReplicaSetCondition, ReplicaSetStatus } from '../../objects/generated/apps-v1.ts'
 import type { Pod } from '../../objects/generated/core-v1.ts'
-import { awaitsSuccessor } from '../../objects/leaving.ts'
+import { awaitsSuccessor } from '../../objects/pods/shutdown.ts'
 import { containsLabels } from '../../objects/pods/label-match.ts'
 import { isPodActive, isPodAvailable, isPodReady, isPodTerminal, readySinceMs } from '../../objects/pods/lifecycle.ts'
 import { nameSuffix } from '../../objects/pods/fnv.ts'

@@ -1,4 +1,5 @@
-// What objects say of a machine that shuts down in order, in the words of Kubernetes' graceful node shutdown. Pure.
+// What objects say of a machine that shuts down in order, in the words of Kubernetes' graceful node shutdown, and of
+// one that `shoal leave` drains. Pure.
 // Source: Kubernetes concepts, Node Shutdowns.
 import type { Node, NodeCondition, Pod } from '../generated/core-v1.ts'
 import { isPodActive } from './lifecycle.ts'
@@ -49,3 +50,14 @@ export function isReplaceable(pod: Pod): boolean {
   const restartsAlways = (pod.spec?.restartPolicy ?? 'Always') === 'Always'
   return restartsAlways && isPodActive(pod) && controllerOf(pod.metadata) !== undefined && !belongsToMachine(pod)
 }
+
+/** On a Node: the state of its drain. On a Pod: its uid, so that a copy of the annotation has no effect. */
+export const leavingAnnotation = 'shoal.dev/leaving'
+
+/** Whether the Node is being drained in order to leave. `kubectl uncordon` ends that. */
+export const isLeavingNode = ({ metadata, spec }: Node): boolean =>
+  spec?.unschedulable === true && metadata.annotations?.[leavingAnnotation] !== undefined
+
+/** Whether the Pod's ReplicaSet is to start a successor while the Pod still runs. */
+export const awaitsSuccessor = ({ metadata }: Pod): boolean =>
+  metadata.uid !== undefined && metadata.annotations?.[leavingAnnotation] === metadata.uid

@@ -4,7 +4,7 @@ import type { PeerId } from '../../../protocol/base/ids.ts'
 import { createClient } from '../../../node/client/client.ts'
 import { nodes, pods } from '../../../node/client/resource-types.ts'
 import { noFullPeer, peerHoldsVolumes } from '../../../node/control/errors.ts'
-import { guestFarewells, leaveAsGuest } from '../../../node/guests/guest-leaving.ts'
+import { drainGuest, guestFarewells, leaveAsGuest } from '../../../node/guests/guest-leaving.ts'
 import { createPeerKey } from '../../../node/identity/peer-key.ts'
 import type { Pod } from '../../../node/objects/generated/core-v1.ts'
 import { type RemovalDeps, removePeer } from '../../../node/peer/joining/removal.ts'
@@ -135,6 +135,19 @@ describe('guests / guest leaving', () => {
       () => !names().includes('dog') && ++asked > 2,
     )
     deepEqual(names(), ['ant'])
+  })
+  it('has a full peer drain it, and does not take the answer of an older one for a complete drain', async () => {
+    const asking = (reply: (frame: Uint8Array) => Promise<Uint8Array | undefined>, step: string) =>
+      drainGuest(
+        { askFullPeer: async (frame) => ({ frame: (await reply(frame)) ?? Buffer.from('unknown') }) },
+        { step },
+      )
+    await asking((frame) => answer(guest, frame), 'proceed')
+    const { waits } = await asking((frame) => answer(guest, frame), 'proceed')
+    equal(waits?.[0]?.what, 'Pod default/a to stop')
+    const older = () => Promise.resolve(undefined)
+    deepEqual(await asking(older, 'check'), {})
+    await rejects(asking(older, 'proceed'), noFullPeer.is)
   })
   it('takes nobody out but who asks, and only guests', async () => {
     const { peer = '' } = readPeers(manage.store).find(({ name }) => name === 'ant') ?? {}

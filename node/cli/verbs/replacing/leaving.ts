@@ -16,8 +16,9 @@ const path = '/leave/drain'
 
 async function takeStep(context: CliContext, flags: Flags, body: DrainRequest): Promise<DrainReport> {
   const report = await askDaemon<DrainReport>(context, flags, { method: 'POST', path, body, timeoutMs: leaveTimeoutMs })
-  const { obstacles = [] } = report
+  const { obstacles = [], warnings = [] } = report
   if (obstacles.length > 0) throw nodeStays.make({ reasons: obstacles })
+  for (const warning of warnings) context.err(`warning: ${warning}`)
   return report
 }
 
