@@ -3,6 +3,7 @@
 import { ShoalError } from '../../base/errors.ts'
 import { keyOfRepository, keySecretName } from '../../copies/api.ts'
 import { stringIn } from '../../objects/access.ts'
+import { failureCode } from '../../platform/failures.ts'
 import type { StateReader } from '../../store/types.ts'
 import { readBackup } from '../file/reader.ts'
 import type { Backup, BackupVolume } from '../file/types.ts'
@@ -30,7 +31,7 @@ async function read({ place, passphrase }: BackupSeries, name: string): Promise<
     const keeps = (key: string): boolean => key.startsWith(claimsPrefix)
     return await readBackup(content, passphrase, { keeps }).finally(() => content.destroy())
   } catch (error) {
-    if (error instanceof ShoalError) return undefined
+    if (error instanceof ShoalError || failureCode(error) !== undefined) return undefined
     throw error
   }
 }

@@ -1,5 +1,5 @@
 // Data that a backup cannot save is carried over from an earlier backup, or keeps that one from being pruned.
-import { deepEqual } from 'node:assert/strict'
+import { deepEqual, rejects } from 'node:assert/strict'
 import crypto from 'node:crypto'
 import { syncBuiltinESMExports } from 'node:module'
 import { Readable } from 'node:stream'
@@ -74,6 +74,15 @@ describe('backup / state / earlier', () => {
     const needed = await lastWithData(series, { volumes: [other, lacking] })
     deepEqual(needed, [4, 3].map(nameOf))
     deepEqual(await thinOut(site.place, { cluster, count: 1, newest: nameOf(6), needed }), [1, 2, 5].map(nameOf))
+  })
+
+  it('keeps a backup that its disk cannot read, and hides no other exception', async () => {
+    await save(1, lacking)
+    site.place.open = () => Promise.reject(Object.assign(new Error('bad sector'), { code: 'EIO', errno: -5 }))
+    deepEqual(await lastWithData(series, { volumes: [lacking] }), [nameOf(1)])
+    site.place.open = () => Promise.reject(new TypeError('a bug'))
+    await rejects(lastWithData(series, { volumes: [lacking] }), /a bug/)
+    deepEqual(await withEarlierCopies(series, site.parts.store, [other]), [other])
   })
 
   it('keeps the last backup with an image that a workload needs', async () => {
