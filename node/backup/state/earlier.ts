@@ -1,6 +1,5 @@
 // Finds, in earlier backups, the data that a new backup could not save. A volume that has moved or was recovered is a
 // new PersistentVolume, so only those backups still know its claim's last copy.
-import { ShoalError } from '../../base/errors.ts'
 import { keyOfRepository, keySecretName } from '../../copies/api.ts'
 import { stringIn } from '../../objects/access.ts'
 import { failureCode } from '../../platform/failures.ts'
@@ -31,7 +30,7 @@ async function read({ place, passphrase }: BackupSeries, name: string): Promise<
     const keeps = (key: string): boolean => key.startsWith(claimsPrefix)
     return await readBackup(content, passphrase, { keeps }).finally(() => content.destroy())
   } catch (error) {
-    if (error instanceof ShoalError || failureCode(error) !== undefined) return undefined
+    if (failureCode(error) !== undefined) return undefined
     throw error
   }
 }
