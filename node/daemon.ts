@@ -142,6 +142,7 @@ class Daemon {
     this.#lack = new Reserve(this.#directory.log).makeRoomToStart()
     await this.#control.start()
     this.#running.push(this.#control)
+    if (this.#directory.hasLeft()) this.#directory.forget()
     if (this.#options.meeting !== '' && first.kind === 'wait') await this.#meet()
     else if (this.#directory.occupant() !== undefined) await this.#becomeMember()
     else if (first.kind === 'init') await this.#found()
@@ -298,7 +299,10 @@ class Daemon {
       location.loaded()
     }
     // If it fails, parts have stopped that only a new daemon starts again.
-    const farewell = (): void => void this.#farewell(peer, location).catch(rethrowAsFatal)
+    const farewell = (): void => {
+      this.#directory.markLeft()
+      clock.after(farewellMs, () => void this.#farewell(peer, location).catch(rethrowAsFatal))
+    }
     // An address that people named is theirs to change, and in the tunnel a machine keeps its own.
     const began = interfaceOf(this.#address)
     if (this.#options.address === '' && location.mode !== 'inside') await this.#run(new AddressWatch({ clock, logger: logger.child('daemon'), addresses: () => addressesNow(began), moved: restart }, this.#address))

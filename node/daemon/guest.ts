@@ -28,7 +28,6 @@ import { drainGuest, leaveAsGuest, moveOffGuest } from '../guests/guest-leaving.
 import { askStatus } from '../guests/guest-status.ts'
 import type { NamedImages } from '../images/keeper.ts'
 import { imagesIn } from '../images/named.ts'
-import { farewellMs } from './limits.ts'
 import { keepsImages, kubeletCertificates, type MemberDeps, runMachine } from './machine.ts'
 import { recordProcess } from './process-metrics.ts'
 import { type Settings, version } from './settings.ts'
@@ -118,7 +117,7 @@ export async function runGuest(deps: MemberDeps, options: Settings, address: str
       const isForced = fieldOf(await body(), 'force') === true
       if (keepsImages(file) && !isForced && !peer.removed()) await imageKeeper.handOver()
       await leaveAsGuest({ peer, kubelet, clock }, isForced)
-      clock.after(farewellMs, farewell)
+      farewell()
     },
     ...shutdown.routes(),
     ...doctorRoutes(peer, (isExamined) => network.examine(isExamined), location, complete, checker),

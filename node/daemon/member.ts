@@ -38,7 +38,6 @@ import { type UploadsOnDemand, uploadsOnDemand } from '../images/on-demand.ts'
 import { Prepuller } from '../images/prepuller.ts'
 import { projectCredentials } from '../images/project-credentials.ts'
 import { drain, endRest, forgetNode } from '../control/leaving.ts'
-import { farewellMs } from './limits.ts'
 import { archivesDirectory, kubeletCertificates, type Machine, type MemberDeps, runMachine } from './machine.ts'
 import { PeerViews } from '../apiserver/dashboard/peer-views.ts'
 import { processorMs, recordProcess } from './process-metrics.ts'
@@ -169,7 +168,7 @@ export async function runMember(deps: MemberDeps, options: Settings, address: st
       await forgetNode(client, name)
       await removeSelf(manage, name, () => peer.removed())
     }
-    clock.after(farewellMs, deps.farewell)
+    deps.farewell()
   }
   routes = {
     ...memberRoutes({

@@ -8,7 +8,6 @@ import type { StateStore } from '../store/types.ts'
 import type { ControlRoutes } from '../control/control-server.ts'
 import { witnessOnly } from '../control/errors.ts'
 import { stateOf } from '../control/fresh-routes.ts'
-import { farewellMs } from './limits.ts'
 import type { Location } from '../tunnel/member/location.ts'
 import { statusOf } from '../control/status.ts'
 import { withOwnPrograms } from '../control/program-findings.ts'
@@ -35,7 +34,7 @@ export function witnessRoutes({ store, peer, clock, logger, location, farewell }
     'POST /leave': async () => {
       const removal = { store, clock, commit: peer.agreed.commit.bind(peer.agreed), voters: () => peer.voters(), isPartial: true }
       if (!peer.removed()) await removeSelf(removal, name, () => peer.removed())
-      clock.after(farewellMs, farewell)
+      farewell()
     },
     ...survivorRoutes(peer, clock, undefined, location, (report) => withOwnPrograms(report, name, false)),
     ...Object.fromEntries(['POST /init', 'POST /join', 'GET /kubeconfig', 'GET /tokens', 'POST /tokens', 'DELETE /tokens/*', 'DELETE /peers/*', 'POST /images', 'POST /keys', 'POST /backup', 'POST /restore', 'GET /keys/rotation', 'POST /keys/rotation', 'GET /upgrade', 'GET /upgrade/may', 'POST /upgrade', 'POST /upgrade/abort', 'POST /overlay'].map((route) => [route, refuse])),

@@ -1,7 +1,7 @@
 // What a peer keeps of itself on disk beside log and state: key, cluster file, certificates, the first transaction of a
 // new cluster. Files are written whole or not at all, private ones for their owner only.
 // The lock against a second daemon belongs to the log, which is opened first.
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, linkSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { isTrusted, peerRole, type PeerRole, type Standing, standingOf, type StoredRole } from '../../protocol/base/roles.ts'
 import { readTunnelPlace, type TunnelPlace } from '../../protocol/base/tunnel-place.ts'
@@ -253,12 +253,25 @@ export class DataDirectory {
     this.writeClusterFile(identity.file)
   }
 
+  /** Records on disk that the peer has left its cluster. A link, because a full disk may have no inode for a file. */
+  markLeft(): void {
+    if (!this.hasLeft()) linkSync(join(this.path, 'cluster.json'), join(this.path, 'has-left'))
+    syncDirectory(realFileCalls, this.path)
+  }
+
+  /** Whether the peer has left, and {@link forget} has not finished. */
+  hasLeft(): boolean {
+    return existsSync(join(this.path, 'has-left'))
+  }
+
   /** Removes the peer that lived here, for good. The cluster file goes first: without it there is no peer. */
   forget(): void {
     for (const name of ['cluster.json', 'first-transaction.json', 'peer.key', 'peer.key.next', 'joins-anew', 'proposal-counter', 'certificates', 'kubelet', 'state-incoming', 'journal', 'problems.json', 'access-log', 'tunnel.json']) {
       rmSync(join(this.path, name), { recursive: true, force: true })
     }
     this.#keepIncarnations([])
+    syncDirectory(realFileCalls, this.path)
+    rmSync(join(this.path, 'has-left'), { force: true })
   }
 
   /** Goes over to another incarnation. What was held in the present one stays on disk beside it, anything older goes. */

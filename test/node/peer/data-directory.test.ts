@@ -30,6 +30,17 @@ describe('peer / data directory', () => {
     assert.equal(directory.firstTransaction(), undefined)
   })
 
+  it('remembers that its peer has left until that peer is forgotten', async () => {
+    const directory = new DataDirectory(join(root, 'gone'))
+    await initCluster(directory, { name: 'gone', addresses: [], hosts: [], zone: '' }, systemClock())
+    assert.equal(directory.hasLeft(), false)
+    directory.markLeft()
+    directory.markLeft()
+    assert.equal(new DataDirectory(directory.path).hasLeft(), true)
+    directory.forget()
+    assert.deepEqual([directory.hasLeft(), directory.occupant()], [false, undefined])
+  })
+
   it('keeps a state that was set aside until a whole one is in its place', () => {
     const directory = new DataDirectory(join(root, 'cat'))
     const held = (path: string): readonly string[] => (existsSync(path) ? readdirSync(path) : [])
