@@ -7,7 +7,8 @@ import { expecting } from '../../../../node/platform/failures.ts'
 import { host } from '../uptime/project.ts'
 import { type Model, type Page, Violation } from './model.ts'
 
-const everyMs = 400
+const visitEveryMs = 1_000
+const scanEveryMs = 400
 const visitTimeoutMs = 4_000
 
 /** The folder and the container of a process, if it is a PostgreSQL server of this cluster. */
@@ -39,7 +40,7 @@ export class Observer {
   constructor(local: () => LocalCluster, model: Model) {
     this.#local = local
     this.#model = model
-    this.#loops = [this.#repeat(() => this.visit()), this.#repeat(() => this.#scan())]
+    this.#loops = [this.#repeat(visitEveryMs, () => this.visit()), this.#repeat(scanEveryMs, () => this.#scan())]
   }
 
   /** Throws the first violation that has been seen. */
@@ -61,7 +62,7 @@ export class Observer {
     await Promise.all(this.#loops)
   }
 
-  async #repeat(look: () => unknown): Promise<void> {
+  async #repeat(everyMs: number, look: () => unknown): Promise<void> {
     while (!this.#isStopped) {
       await look()
       await sleep(everyMs)
@@ -77,7 +78,8 @@ export class Observer {
     this.lastSeen = `through ${name}: ${status} ${body.trim().slice(0, 160)}`
     // A CGI response has no length, so one that is cut off looks complete to HTTP.
     if (!ok || !body.endsWith('}')) return undefined
-    const page: Page = JSON.parse(body)
+    // A server that shuts down may send a notice along with the result.
+    const page: Page = JSON.parse(body.slice(body.indexOf('{')))
     this.acknowledgedRows++
     const lost = this.#model.acknowledge(row, page)
     if (lost.length > 0) this.#violation ??= new Violation(`${page.database} has lost ${lost.length} acknowledged rows`)

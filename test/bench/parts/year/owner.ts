@@ -11,7 +11,7 @@ import { namespace } from './project.ts'
 import type { Step } from './steps.ts'
 
 const patienceMs = 180_000
-const pollMs = 300
+const pollMs = 500
 /** Less than the tenth of the disk at which a node reports disk pressure. */
 const lowSpaceMiB = 900
 

@@ -46,6 +46,7 @@ function composeFile({ version, setting, service, database, pinnedTo, hasCopy }:
   const server = {
     image: 'postgres:17',
     restart: 'always',
+    stop_grace_period: '3s',
     environment: { DATABASE: database, SETTING: String(setting) },
     expose: [5432],
     volumes: [mountOf(database, storage), './start-database:/entrypoint.sh:ro'],
@@ -54,6 +55,7 @@ function composeFile({ version, setting, service, database, pinnedTo, hasCopy }:
   const web = {
     image: 'postgres:17',
     restart: 'always',
+    stop_grace_period: '3s',
     command: ['sh', '-c', 'trap exit INT TERM; busybox httpd -f -p 8080 -h /www & wait'],
     environment: { VERSION: String(version), PGHOST: service, PGUSER: 'postgres', PGCONNECT_TIMEOUT: '2' },
     volumes: ['./visit:/www/cgi-bin/visit:ro'],

@@ -24,14 +24,14 @@ const hasOtherNode = (model: Model): boolean => model.nodes.length > 1
 const canMove = (model: Model): boolean => hasOtherNode(model) && model.release.pinnedTo === undefined
 
 const kinds = {
-  deploy: { weight: 8, faults: allFaults },
+  deploy: { weight: 16, faults: allFaults },
   'change-database': { weight: 6, faults: allFaults },
   'rename-service': { weight: 7, faults: allFaults },
   'rename-volume': { weight: 2, faults: allFaults, isPossible: hasVolume },
   'use-folder': { weight: 2, faults: allFaults, isPossible: hasVolume },
   'import-folder': { weight: 6, faults: allFaults, isPossible: (model) => !hasVolume(model) },
   'toggle-copies': { weight: 2, faults: interruptions, isPossible: hasVolume },
-  rollback: { weight: 6, faults: allFaults, isPossible: (model) => model.revisions.size > 1 },
+  rollback: { weight: 8, faults: allFaults, isPossible: (model) => model.revisions.size > 1 },
   restart: { weight: 2, faults: allFaults },
   'undo-deploy': { weight: 3, faults: interruptions },
   'undo-deletion': { weight: 2, faults: interruptions },
