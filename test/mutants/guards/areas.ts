@@ -50,6 +50,11 @@ export const areas: readonly Area[] = [
     ],
   },
   {
+    name: 'leaving',
+    sources: ['node/control/drain/obstacles.ts writableHostPaths budgetObstacles'],
+    tests: ['test/node/control/drain/steps.test.ts'],
+  },
+  {
     name: 'backup',
     sources: [
       'node/backup/places/{image-lists,marks,read-back,thinning}.ts',

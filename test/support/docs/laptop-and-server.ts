@@ -10,8 +10,10 @@ export interface LaptopAndServer {
   readonly laptop: () => SshMachine
   /** Types into one shell on the laptop, and answers the output. Throws if a command fails. */
   readonly type: Shell['run']
-  /** Makes a name lead to the server. */
-  readonly addDnsRecord: (name: string) => Promise<unknown>
+  /** Makes a name lead to the server, or to this address instead. */
+  readonly addDnsRecord: (name: string, address?: string) => Promise<unknown>
+  /** Starts another server, NAME.example.org, and answers its address. */
+  readonly startServer: (name: string) => Promise<string>
 }
 
 /** Starts a server in the laptop's network, and answers its address. `dnsServer` has the records of `addDnsRecord`. */
@@ -25,7 +27,9 @@ export function laptopAndServer(startServer?: StartServer): LaptopAndServer {
   let pebble: Pebble
   let shell: Shell
 
-  const nameServer = (name: string) => laptop.sh(`echo '${serverAddress} ${name}' >> /etc/hosts`)
+  // In one step, since a visitor may be looking the name up.
+  const nameServer = (name: string, address = serverAddress) =>
+    laptop.sh(`sed -i -e '1a ${address} ${name}' -e '/ ${name}$/d' /etc/hosts`)
 
   before(async () => {
     laptop = await lab.start()
@@ -53,6 +57,13 @@ export function laptopAndServer(startServer?: StartServer): LaptopAndServer {
   return {
     laptop: () => laptop,
     type: (commands, timeoutMs) => shell.run(commands, timeoutMs),
-    addDnsRecord: (name) => Promise.all([nameServer(name), pebble.point(name, serverAddress)]),
+    addDnsRecord: (name, address = serverAddress) =>
+      Promise.all([nameServer(name, address), pebble.point(name, address)]),
+    startServer: async (name) => {
+      const { address } = await lab.machineForPods(name)
+      await nameServer(`${name}.example.org`, address)
+      await laptop.sh(`sed -i '1s/^/${name}.example.org,/' ~/.ssh/known_hosts`)
+      return address
+    },
   }
 }
