@@ -51,6 +51,7 @@ export const declaredPackages: Readonly<Record<string, readonly string[]>> = {
   'e2e-conda-strangers': ['tmux'],
   'e2e-copies-faults.long': [...fileSystems, 'python3'],
   'e2e-dns': bind,
+  'e2e-dns-hosted': ['lexicon', 'python3-boto3', 'python3-dnspython'],
   'e2e-dns-providers': [...bind, 'lexicon', 'pdns-backend-sqlite3', 'pdns-server'],
   'e2e-instant-disks.long': fileSystems,
   'e2e-local-disks': ['xfsprogs'],

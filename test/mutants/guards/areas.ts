@@ -36,6 +36,11 @@ export const areas: readonly Area[] = [
   },
   { name: 'containerd', sources: ['node/containerd/plan.ts'], tests: ['test/node/containerd/plan.test.ts'] },
   {
+    name: 'dns',
+    sources: ['node/public-dns/providers/read-back.ts'],
+    tests: ['test/node/public-dns/read-back.test.ts'],
+  },
+  {
     name: 'moves',
     sources: [
       'node/controllers/persistent-volume/replacing/*.ts',
