@@ -1,5 +1,5 @@
 // Notices that a deployment would start a service without its data: a volume was renamed, or a mount has another
-// source. For a database even a script must confirm that. Pure.
+// source. A terminal asks; a script is warned, and the old data is kept. Pure.
 import { mountsOf } from '../../deploy/convert/live.ts'
 import { importsIn, onImportedVolumes } from '../../deploy/convert/storage/imports.ts'
 import type { Conversion, ProjectObject } from '../../deploy/convert/types.ts'
@@ -10,7 +10,7 @@ import { holdsDatabase } from '../../deploy/convert/storage/databases.ts'
 import type { Concern } from './concerns.ts'
 
 const advice =
-  'No data is copied or deleted. To keep using it, restore the mount: `name:` gives a renamed volume its old name, and `x-shoal.volume` copies a host folder into a volume.'
+  'The service starts without its present data, which is neither copied nor deleted. To keep using it, restore the mount: `name:` gives a renamed volume its old name, and `x-shoal.volume` copies a host folder into a volume.'
 
 /** After `shoal undeploy`, only the claims show where the data was. */
 function newDatabaseVolumes({ objects, inactive }: Conversion, live: readonly ProjectObject[]): readonly string[] {
@@ -40,9 +40,8 @@ export function dataConcerns(
   const removed = unfinished.flatMap(({ key, object }) => (present.has(key) ? [] : (object ?? [])))
   const imports = importsIn([...conversion.objects, ...live])
   const before = [...live, ...removed].map((object) => onImportedVolumes(object, imports))
-  const ofDatabases = [...storageChanges(conversion, before, holdsDatabase), ...newDatabaseVolumes(conversion, before)]
-  const changes = new Set([...ofDatabases, ...storageChanges(conversion, before)])
+  const changes = new Set([...storageChanges(conversion, before), ...newDatabaseVolumes(conversion, before)])
   if (changes.size === 0) return []
   const lines = [...changes].map((change) => `warning: ${change}`)
-  return [{ lines: [...lines, advice], asks: ofDatabases.length > 0 ? 'everybody' : 'people' }]
+  return [{ lines: [...lines, advice], asks: 'people' }]
 }

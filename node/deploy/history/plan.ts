@@ -79,17 +79,13 @@ function nodeChange(before: LiveMount, { service, pod }: LiveMount): readonly st
 }
 
 /** One line for each path at which a service keeps data now, and the revision would find other data or none. */
-export function storageChanges(
-  { workloads, inactive }: Conversion,
-  live: readonly ProjectObject[],
-  matters: (mount: LiveMount) => boolean = () => true,
-): readonly string[] {
+export function storageChanges({ workloads, inactive }: Conversion, live: readonly ProjectObject[]): readonly string[] {
   const deployed = new Set(live.filter(isWorkload).map(serviceOf))
   const wanted = workloads.flatMap(({ object }) => mountsOf(object))
   const returning = wanted.filter(({ service, readOnly }) => !deployed.has(service) && !readOnly)
   return live.flatMap(mountsOf).flatMap((mount) => {
     const now = storageOf(mount)
-    if (now === undefined || mount.readOnly || !matters(mount) || inactive.includes(mount.service)) return []
+    if (now === undefined || mount.readOnly || inactive.includes(mount.service)) return []
     const stays = workloads.some(({ name }) => name === mount.service)
     const mounts = stays ? wanted.filter(({ service }) => service === mount.service) : returning
     const same = mounts.find((each) => storageOf(each) === now)

@@ -1,4 +1,4 @@
-// Renamed services and volumes: files never get a second server, and a database never starts empty unasked.
+// Renamed services and volumes: files never get a second server, and a database never starts empty without a warning.
 import { deepEqual, doesNotMatch, equal, match, rejects } from 'node:assert/strict'
 import { createClient } from '../../../../node/client/client.ts'
 import { deployments, pods } from '../../../../node/client/resource-types.ts'
@@ -58,7 +58,7 @@ describe('cli / deploying / renaming', function () {
     await bench.deploy({ db: db(folder()) })
     await rejects(bench.deploy({ pg: db(folder()) }, { client }), /killed/)
     shoal.compose({ pg: db('data') })
-    match(await shoal.fails('deploy'), /pg would have the volume data/)
+    match((await shoal.run('deploy --diff')).err, /pg would have the volume data/)
     await rejects(bench.deploy({ pg: db(folder(), 'crashing') }), /what ran before runs again/)
     deepEqual(bench.happened, ['+db:1', '-db:1', '+pg:crashing', '-pg:crashing', '+db:1'])
   })
@@ -103,21 +103,25 @@ describe('cli / deploying / renaming', function () {
     match(await shoal.fails(`rollback --yes -p ${first}`), /db would run on the same files as db of/)
   })
 
-  it('asks before a database gets other storage', async () => {
+  it('warns a script whose database gets other storage, and continues', async () => {
     shoal.compose({ db: db(folder()) })
     await shoal.ok('deploy')
     for (const changed of [db('data'), db(`${folder()}-new`), db(folder(), '1', 'b'), { image: '1' }]) {
       shoal.compose({ db: changed })
-      match(await shoal.fails('deploy'), /db would have .* in place of [^]*--yes/)
+      match(
+        (await shoal.run('deploy --diff')).err,
+        /warning: db would have .* in place of [^]*without its present data/,
+      )
     }
     equal(shoal.started('db').length, 1)
     shoal.compose({ db: db('data') })
-    match((await shoal.ok('deploy --yes')).err, /db would have the volume data/)
+    match((await shoal.ok('deploy')).err, /db would have the volume data/)
+    equal(shoal.started('db').length, 2)
     shoal.compose({ db: db('renamed') }, { renamed: { name: 'data' } })
     doesNotMatch((await shoal.ok('deploy')).err, /would have/)
     shoal.compose({ db: db('renamed') }, { renamed: {} })
-    match(await shoal.fails('deploy'), /in place of the volume data/)
+    match((await shoal.run('deploy --diff')).err, /in place of the volume data/)
     await shoal.ok('undeploy')
-    match(await shoal.fails('deploy'), /these are unused: data/)
+    match((await shoal.ok('deploy')).err, /these are unused: data/)
   })
 })
