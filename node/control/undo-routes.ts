@@ -1,6 +1,7 @@
 // What the control socket answers about past changes. Only administrators of the cluster get here.
 import type { ControlRoutes } from './control-server.ts'
 import { fieldOf } from '../base/control.ts'
+import type { SessionDeps } from '../deploy/rollout/session.ts'
 import type { ChangeDesk, DeskDeps } from '../undo/desk.ts'
 import type { Wish } from '../undo/selecting.ts'
 
@@ -25,7 +26,11 @@ function wishOf(body: unknown, nowMs: number): Wish {
 }
 
 /** Routes about changes. What answers them is loaded with the first question: most peers are never asked. */
-export function changeRoutes(deps: DeskDeps): ControlRoutes {
+export function changeRoutes(parts: DeskDeps & SessionDeps): ControlRoutes {
+  const deps: DeskDeps = {
+    ...parts,
+    checkSuccessors: async (plan) => (await import('./undo-check.ts')).checkUndo(parts, plan),
+  }
   let desk: ChangeDesk | undefined
   const opened = async (): Promise<ChangeDesk> => (desk ??= new (await import('../undo/desk.ts')).ChangeDesk(deps))
   return {

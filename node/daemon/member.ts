@@ -152,6 +152,7 @@ export async function runMember(deps: MemberDeps, options: Settings, address: st
   const fitness = (node: string): ReturnType<typeof fitnessOf> => fitnessOf(informers.of(nodes).cache.get(node))
   await run(new Succession({ store, peer, clock, logger: logger.child('peer'), fitness }, options))
   const changes = changeRoutes({
+    client, say: (line) => logger.child('daemon').info('an undo checks a new Pod', { line }),
     name, journal, store: shown, resources, clock, reveal: (row) => revealed(row, dataKey, earlierKey), fresh: () => api.storage.fresh(),
     transport: (session, user) => api.transport({ name: user, groups: [mastersGroup], extra: { [commandFact]: ['shoal undo'], [sessionFact]: [session] } }),
   })

@@ -41,6 +41,8 @@ export interface DeskDeps {
   /** The API for an administrator, whose writes belong together by `session`. */
   readonly transport: (session: string, user: string) => Transport
   readonly clock: Clock
+  /** Throws if the plan stops a service whose successor could not start. Returns whether it stops any. */
+  readonly checkSuccessors?: (plan: UndoPlan) => Promise<boolean>
 }
 
 const definitions = '/registry/apiextensions.k8s.io/customresourcedefinitions/'
@@ -99,7 +101,10 @@ export class ChangeDesk {
       user = socketCaller.name,
     }: { readonly isForced: boolean; readonly isDone: boolean; readonly user?: string | undefined },
   ): Promise<UndoView> {
-    const { plan, selection, kinds, lost, isThere } = await this.#plan(wish, isForced)
+    const first = await this.#plan(wish, isForced)
+    const wasChecked = isDone && !isForced && (await this.#deps.checkSuccessors?.(first.plan))
+    // A pull may take minutes, in which objects change.
+    const { plan, selection, kinds, lost, isThere } = wasChecked === true ? await this.#plan(wish, isForced) : first
     const steps =
       isDone && plan.going.length === 0 ? await this.#act(plan, selection, kinds, isThere, user) : shownPlan(plan)
     return {

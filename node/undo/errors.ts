@@ -53,3 +53,9 @@ export const writerStays = defineError<{ readonly object: string }>({
   message: ({ object }) => `${object} is still terminating, and its files must not get a second writer`,
   remedy: '`shoal why` says what holds it. Run the undo again when it is gone.',
 })
+
+export const undoBlocked = defineError<{ readonly reason: string }>({
+  code: 'SHOAL_UNDO_BLOCKED',
+  message: ({ reason }) => reason,
+  remedy: 'Nothing was undone. Remove the cause and try again, or skip this check with --force.',
+})

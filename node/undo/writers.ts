@@ -22,7 +22,9 @@ const titleOf = (object: JsonObject): string =>
   `${stringIn(object, 'kind')} ${stringIn(object, 'metadata', 'namespace')}/${stringIn(object, 'metadata', 'name')}`
 const isServer = (object: JsonObject): boolean => serverKinds.includes(kindOf(object))
 const isTerminating = (object: JsonObject): boolean => stringIn(object, 'metadata', 'deletionTimestamp') !== ''
-const writesOf = ({ returns, revisions }: UndoPlan): readonly JsonObject[] =>
+
+/** The objects that the plan creates or changes. */
+export const writesOf = ({ returns, revisions }: UndoPlan): readonly JsonObject[] =>
   [...returns, ...revisions].map(({ object }) => object)
 
 /** The removals that must be gone, with their Pods, before anything is written. */

@@ -63,7 +63,7 @@ export const mayImport: { readonly [zone: string]: readonly string[] } = {
   'node/acme': ['node/public-dns/model', 'node/acme/model', 'node/ingress/model', 'node/base', 'node/platform', 'node/objects', 'node/client', 'node/controllers', 'protocol/base', 'node:*'],
   // Its controller makes keys and asks holders, so it is not among the pure ones. The kubelet gives it volumes as of one instant.
   'node/copies': ['node/programs/model', 'node/copies/model', 'node/backup', 'node/kubelet', 'node/base', 'node/platform', 'node/objects', 'node/client', 'node/controllers', 'protocol/base', 'node:*'],
-  // Runs in the command, never in a daemon. The scheduler's rules tell it whether a stopped Pod's successor would fit.
+  // Runs in the command; a daemon loads parts on demand. The scheduler's rules tell it whether a stopped Pod's successor would fit.
   'node/deploy': ['node/scheduler', 'node/ingress/model', 'node/copies/api.ts', 'node/images/model', 'node/base', 'node/platform', 'node/objects', 'node/client', 'protocol/base', 'node:*'],
   // Beside the pure controllers it runs those that need keys, the state itself or a place for backups.
   'node/works': ['node/backup/model', 'node/public-dns/model', 'node/public-dns', 'node/images/model', 'node/acme/model', 'node/copies/api.ts', 'node/ingress/definitions', 'node/acme', 'node/copies', 'node/backup', 'node/backup/state', 'node/base', 'node/platform', 'node/objects', 'node/resources', 'node/identity', 'node/apiserver', 'node/client', 'node/controllers', 'node/scheduler', 'node/store', 'node/peer', 'protocol/base'],
@@ -73,7 +73,7 @@ export const mayImport: { readonly [zone: string]: readonly string[] } = {
   'node/acme/model': ['node/public-dns/model', 'node/base', 'node/ingress/model', 'node/objects', 'protocol/base'],
   'node/cel': ['node/base', 'node/objects', 'protocol/base'],
   // Its routes answer for all other parts, so it lies directly below the daemon.
-  'node/control': ['node/scheduler', 'node/public-dns/model', 'node/backup/model', 'node/programs', 'node/programs/model', 'node/network', 'node/images/model', 'node/apiserver', 'node/backup', 'node/backup/state', 'node/base', 'node/client', 'node/copies', 'node/copies/api.ts', 'node/identity', 'node/kubelet', 'node/kubelet/remote', 'node/objects', 'node/peer', 'node/platform', 'node/store', 'node/telemetry', 'node/tunnel/member', 'node/undo', 'node/upgrade', 'node/why', 'node:*', 'protocol/base', 'protocol/engine', 'protocol/message'],
+  'node/control': ['node/deploy', 'node/scheduler', 'node/public-dns/model', 'node/backup/model', 'node/programs', 'node/programs/model', 'node/network', 'node/images/model', 'node/apiserver', 'node/backup', 'node/backup/state', 'node/base', 'node/client', 'node/copies', 'node/copies/api.ts', 'node/identity', 'node/kubelet', 'node/kubelet/remote', 'node/objects', 'node/peer', 'node/platform', 'node/store', 'node/telemetry', 'node/tunnel/member', 'node/undo', 'node/upgrade', 'node/why', 'node:*', 'protocol/base', 'protocol/engine', 'protocol/message'],
   'node/copies/api.ts': ['node/copies/model'],
   'node/copies/model': ['node/base', 'node/objects', 'protocol/base'],
   'node/guests': ['node/apiserver', 'node/base', 'node/client', 'node/control', 'node/copies/api.ts', 'node/images', 'node/kubelet', 'node/kubelet/remote', 'node/objects', 'node/peer', 'node:*', 'protocol/base', 'protocol/engine'],

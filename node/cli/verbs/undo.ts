@@ -49,7 +49,7 @@ export const undoVerb: Verb = {
     ['-n, --namespace <name>', 'only in this namespace'],
     ['--dry-run', 'only say what would be done'],
     ['--yes', 'do not ask'],
-    ['--force', 'also what somebody else has changed since'],
+    ['--force', 'also what somebody else has changed since, and even if a new Pod could not start'],
     ['--json', 'as JSON'],
     ...targetFlags,
   ],

@@ -21,12 +21,13 @@ import { type ClaimReport, discarding, type MovesReport, notAsking, requestOf, r
 import { homeOf, isBound } from '../../objects/volumes/matching.ts'
 import { isSetAside } from '../../objects/volumes/set-aside.ts'
 import type { Peer } from '../../peer/peer.ts'
+import { strings } from '../../peer/records.ts'
 import { agreedLevel } from '../../peer/writes/feature-levels.ts'
 import type { ControlRoutes } from '../control-server.ts'
 import { peerState } from './volume-routes.ts'
 import { noOwnVolume, noSuchClaim } from '../errors.ts'
 import { noSuchPlace, notSetAside, volumeChanged, volumesNeedUpgrade } from './errors.ts'
-import { moveOff, type MovingParts } from './moving-off.ts'
+import { movableAt, moveOff, type MovingParts } from './moving-off.ts'
 
 export interface ReplacingParts extends MovingParts {
   readonly clock: Clock
@@ -85,8 +86,15 @@ async function reportOf({ client, clock }: ReplacingParts, key: string): Promise
   }
 }
 
-/** Throws noSuchClaim, noSuchPlace, volumeChanged or volumesNeedUpgrade. */
-async function ask({ client, store }: ReplacingParts, field: (name: string) => string): Promise<void> {
+/** Returns what to tell the user. Throws SHOAL_SUCCESSOR_BLOCKED. */
+async function check(parts: ReplacingParts, claims: readonly string[], peer?: string): Promise<readonly string[]> {
+  return claims.length === 0 ? [] : (await import('./move-check.ts')).checkMove(parts, claims, peer)
+}
+
+/** Returns and throws what `check` does. Also throws noSuchClaim, noSuchPlace, volumeChanged or volumesNeedUpgrade. */
+async function ask(parts: ReplacingParts, body: unknown): Promise<readonly string[]> {
+  const { client, store } = parts
+  const field = textsOf(body)
   if (agreedLevel(store) < copiesLevel) throw volumesNeedUpgrade.make({})
   const claim = await claimOf(client, field('claim'))
   if (claim.spec?.volumeName !== field('volume')) throw volumeChanged.make({ claim: keyOf(claim) })
@@ -95,10 +103,12 @@ async function ask({ client, store }: ReplacingParts, field: (name: string) => s
   if (peer !== undefined && !peers.includes(peer)) throw noSuchPlace.make({ peer, peers })
   // Whoever runs a command again, after it was interrupted, wants to see it go on.
   const open = requestOf(claim)
-  if (open?.source === field('source') && open.peer === peer && open.because === undefined) return
+  if (open?.source === field('source') && open.peer === peer && open.because === undefined) return []
+  const notes = await check(parts, strings(fieldOf(body, 'check')), peer)
   await client
     .resource(claimType)
     .patch(claim.metadata.name ?? '', claim.metadata.namespace, requestPatch(claim, field('source'), peer))
+  return notes
 }
 
 /** Answers whether there was a request. Throws noSuchClaim. */
@@ -138,7 +148,7 @@ const textsOf =
 export function replacingRoutes(parts: ReplacingParts): ControlRoutes {
   return {
     'GET /volumes/claim': ({ query }) => reportOf(parts, query.get('claim') ?? ''),
-    'POST /volumes/replace': async ({ body }) => ask(parts, textsOf(await body())),
+    'POST /volumes/replace': async ({ body }) => ({ notes: await ask(parts, await body()) }),
     'POST /volumes/cancel': async ({ body }) => ({
       isCancelled: await cancel(parts.client, textsOf(await body())('claim')),
     }),
@@ -147,7 +157,9 @@ export function replacingRoutes(parts: ReplacingParts): ControlRoutes {
       const begins = fieldOf(await body(), 'begins') === true
       // A peer that was removed can ask nobody.
       if (parts.peer.removed()) return { moving: [], failed: [] } satisfies MovesReport
-      return moveOff(parts, parts.name, begins)
+      const claims = begins ? await movableAt(parts.client, parts.name) : []
+      const notes = await check(parts, claims.filter((claim) => requestOf(claim) === undefined).map(keyOf))
+      return { ...(await moveOff(parts, parts.name, begins)), notes }
     },
   }
 }

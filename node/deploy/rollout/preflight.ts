@@ -10,7 +10,7 @@ import { admit } from './admission.ts'
 import { successorBlocked } from './errors.ts'
 import type { Session } from './session.ts'
 import type { Successor } from './successors.ts'
-import { deleteTrialPod, runTrial, type Trial, trialLabel } from './trial-pod.ts'
+import { deleteTrialPod, isTrialPod, runTrial, type Trial } from './trial-pod.ts'
 
 /** How successors are checked. */
 export interface PreflightOptions {
@@ -75,7 +75,7 @@ export async function checkSuccessors(
   pods: readonly Pod[],
   options: PreflightOptions,
 ): Promise<void> {
-  const leftovers = pods.filter(({ metadata }) => metadata.labels?.[trialLabel] !== undefined)
+  const leftovers = pods.filter(isTrialPod)
   for (const { metadata } of leftovers) await deleteTrialPod(session, metadata.name ?? '')
   if (successors.length === 0) return
   const going = new Set([...leftovers, ...successors.flatMap(({ replaces }) => replaces)])

@@ -66,7 +66,7 @@ const isVersionOf = (answer: unknown, { kind }: WorkloadObject): answer is Workl
 
 /** The successors in a deployment. `rehearsed` has each workload with what others have set in it. */
 export function plannedSuccessors(
-  { writes, obstacles }: Plan,
+  { writes, obstacles }: Pick<Plan, 'writes' | 'obstacles'>,
   rehearsed: ReadonlyMap<string, unknown>,
   { workloads, pods }: Running,
 ): readonly Successor[] {

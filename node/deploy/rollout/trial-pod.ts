@@ -11,8 +11,11 @@ import { defaultTimeoutMs, stuckMs } from './limits.ts'
 import { pause, type Session } from './session.ts'
 import type { Successor } from './successors.ts'
 
-/** On a trial Pod: the service that it stands for. */
-export const trialLabel = 'shoal.dev/trial-of'
+/** Marks a trial Pod. */
+const trialLabel = 'shoal.dev/trial'
+
+/** Whether some command has created the Pod as a trial. */
+export const isTrialPod = ({ metadata }: Pod): boolean => metadata.labels?.[trialLabel] !== undefined
 
 /** A quota may demand that these are stated. */
 const resources = { requests: { cpu: '0', memory: '0' }, limits: { cpu: '250m', memory: '32Mi' } }
@@ -26,7 +29,7 @@ export interface Trial extends Successor {
   readonly pulled: readonly Container[]
 }
 
-function trialPod({ service, pod, replaces, node, pulled }: Trial, name: string): Pod {
+function trialPod({ pod, replaces, node, pulled }: Trial, name: string): Pod {
   const {
     containers = [],
     volumes = [],
@@ -51,7 +54,7 @@ function trialPod({ service, pod, replaces, node, pulled }: Trial, name: string)
     uid,
   }))
   return {
-    metadata: { name, namespace: pod.metadata.namespace, labels: { [trialLabel]: service }, ownerReferences },
+    metadata: { name, namespace: pod.metadata.namespace, labels: { [trialLabel]: 'true' }, ownerReferences },
     spec: {
       containers: (pulled.length > 0 ? pulled : containers).map(inert),
       volumes: node === undefined ? anchors : undefined,

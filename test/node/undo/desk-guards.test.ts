@@ -1,5 +1,5 @@
 // Which objects an undo touches, and when it touches none. No controllers run here.
-import { deepEqual, equal, match } from 'node:assert/strict'
+import { deepEqual, equal, match, rejects } from 'node:assert/strict'
 import { join } from 'node:path'
 import { commandFact, sessionFact } from '../../../node/apiserver/verbs/author.ts'
 import { silentLogger } from '../../../node/base/logger.ts'
@@ -22,7 +22,7 @@ describe('undo / desk guards', () => {
   const exists = (name: string): boolean =>
     api.agreed.store.get(`/registry/core/configmaps/default/${name}`) !== undefined
 
-  function undo(isDone: boolean, what?: string, more: Partial<DeskDeps> = {}) {
+  function undo(isDone: boolean, what?: string, more: Partial<DeskDeps> = {}, isForced = false) {
     const desk = new ChangeDesk({
       name: 'one',
       journal,
@@ -34,7 +34,7 @@ describe('undo / desk guards', () => {
       transport,
       ...more,
     })
-    return desk.undo({ what, namespace: undefined, sinceMs: undefined }, { isForced: false, isDone })
+    return desk.undo({ what, namespace: undefined, sinceMs: undefined }, { isForced, isDone })
   }
 
   beforeEach(async () => {
@@ -49,6 +49,25 @@ describe('undo / desk guards', () => {
     deepEqual([(await undo(false)).steps.length, exists('a')], [2, true])
     await undo(true, 'configmap/a')
     deepEqual(['a', 'b'].map(exists), [false, true])
+  })
+
+  it('writes nothing if a successor could not start, unless it is forced', async () => {
+    await create('a')
+    const blocked = { checkSuccessors: () => Promise.reject(new Error('cordoned')) }
+    await undo(false, undefined, blocked)
+    await rejects(undo(true, undefined, blocked), /cordoned/)
+    equal(exists('a'), true)
+    await undo(true, undefined, blocked, true)
+    equal(exists('a'), false)
+  })
+
+  it('plans again only after a check of successors', async () => {
+    for (const stopsAny of [false, true]) {
+      await create('a')
+      let plans = 0
+      await undo(true, undefined, { fresh: async () => plans++, checkSuccessors: async () => stopsAny })
+      equal(plans, stopsAny ? 2 : 1)
+    }
   })
 
   it('writes nothing while an object is still being deleted', async () => {

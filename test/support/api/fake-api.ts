@@ -141,6 +141,7 @@ export class FakeApi implements Transport {
     const place = parsePath(request.path)
     if (this.#writesLeft <= 0) throw refusal(503, 'ServiceUnavailable', 'the fake API is broken down')
     if (request.method === 'GET') return discovery(served, request.path) ?? this.#read(place, request)
+    if (request.method === 'POST' && request.query?.['dryRun'] !== undefined) return request.body
     this.#writesLeft--
     this.writes.push(`${request.method} ${request.path}`)
     switch (request.method) {

@@ -4,6 +4,7 @@ import { keyOf } from '../../../client/object-cache.ts'
 import {
   assignmentOf,
   type ClaimReport,
+  current,
   isToBeFilled,
   type MovesReport,
   newestCopy,
@@ -22,6 +23,14 @@ const patiently = { everyMs: 400, timeoutMs: Number.POSITIVE_INFINITY }
 
 /** Enough for the first copy of a small volume. That of a large one goes on without the command. */
 const briefly = { everyMs: 400, timeoutMs: 60_000 }
+
+/** Before a move begins, the target node pulls the images of its Pods. */
+const checkTimeoutMs = 3_600_000
+
+/** What the daemon says of that check. An older one makes none. */
+interface Checked {
+  readonly notes?: readonly string[]
+}
 
 /** Throws badArgument unless this is written as a claim is. */
 export function checkClaim(claim: string): void {
@@ -52,14 +61,21 @@ export interface Wish {
 
 /** Asks for other volumes, and resolves when the claims have them. Throws volumeNotReplaced. */
 export async function replaceVolumes(context: CliContext, flags: Flags, wishes: readonly Wish[]): Promise<void> {
-  for (const {
-    report: { claim, volume },
-    source,
-  } of wishes) {
-    const body = { claim: keyOf(claim), volume: volume.metadata.name, source, peer: flags['to'] }
-    await askDaemon(context, flags, { method: 'POST', path: '/volumes/replace', body })
-  }
   const say = news(context)
+  const moving = wishes.filter(({ source }) => source === current).map(({ report }) => keyOf(report.claim))
+  for (const [index, { report, source }] of wishes.entries()) {
+    const { claim, volume } = report
+    // All are checked with the first, since the claims of a Pod must begin together.
+    const check = index === 0 ? moving : []
+    const body = { claim: keyOf(claim), volume: volume.metadata.name, source, peer: flags['to'], check }
+    const answer = await askDaemon<Checked | undefined>(context, flags, {
+      method: 'POST',
+      path: '/volumes/replace',
+      body,
+      timeoutMs: checkTimeoutMs,
+    })
+    say(answer?.notes ?? [])
+  }
   const look = async ({ report: before }: Wish) => {
     const { claim } = await reportOf(context, flags, keyOf(before.claim))
     const progress = progressOf(claim)
@@ -110,11 +126,16 @@ export async function awaitCopies(context: CliContext, flags: Flags, before: rea
 /** Moves the volumes off the peer that is asked. Throws volumesStay. */
 export async function moveVolumesOff(context: CliContext, flags: Flags): Promise<void> {
   const say = news(context)
-  const ask = (begins: boolean): Promise<MovesReport> =>
-    askDaemon<MovesReport>(context, flags, { method: 'POST', path: '/volumes/move-off', body: { begins } })
+  const ask = (begins: boolean): Promise<MovesReport & Checked> =>
+    askDaemon(context, flags, {
+      method: 'POST',
+      path: '/volumes/move-off',
+      body: { begins },
+      timeoutMs: checkTimeoutMs,
+    })
   const first = await ask(true).catch(ifUnknownRoute('/volumes/move-off'))
   if (first === undefined || first.moving.length === 0) return
-  say(first.moving)
+  say([...(first.notes ?? []), ...first.moving])
   const reasons =
     (await poll(async () => {
       const { moving, failed } = await ask(false)

@@ -121,6 +121,20 @@ describe('cli / verbs / replacing', () => {
     equal(world.progress(), undefined)
   })
 
+  for (const [holder, args] of [
+    ['b', ['volume', 'move', claim, '--to', 'c']],
+    ['c', ['leave']],
+  ] as const)
+    it(`${args.join(' ')} stops nothing if the target cannot pull the image`, async () => {
+      await begin()
+      await world.copy([holder])
+      world.offline.add('c')
+      const running = command.ask(...args)
+      while ((await Promise.race([running, delay(15)])) === undefined) await world.step({ ms: 5000 })
+      match((await running).err.join('\n'), /nothing was stopped.* cannot be pulled: on c/)
+      deepEqual([world.progress(), world.starts.length, world.plane.pods().length, hasLeft], [undefined, 1, 1, false])
+    })
+
   it('a peer that was removed leaves without asking the cluster', async () => {
     await begin()
     isRemoved = true

@@ -5,6 +5,7 @@ import assert from 'node:assert/strict'
 import { timestamp } from '../../../../../node/base/clock.ts'
 import { createClient } from '../../../../../node/client/client.ts'
 import { persistentVolumeClaims, persistentVolumes, pods } from '../../../../../node/client/resource-types.ts'
+import { isTrialPod } from '../../../../../node/deploy/rollout/trial-pod.ts'
 import type {
   Event,
   Node,
@@ -45,6 +46,8 @@ export class World {
   /** Ids of copies that cannot be read, and peers that take none. */
   readonly unreadable = new Set<string>()
   readonly full = new Set<string>()
+  /** Nodes that cannot pull images. */
+  readonly offline = new Set<string>()
   /** What the volumes' own peers lack for a copy. */
   lack: 'restic' | 'instant' | undefined
   /** The data that the Pod found in its first claim at each start. */
@@ -211,6 +214,12 @@ export class World {
     if (deletionTimestamp !== undefined) {
       this.#running.delete(uid)
       await this.#client.resource(pods).delete(name, 'default', { gracePeriodSeconds: 0 })
+      return
+    }
+    if (isTrialPod(pod)) {
+      const waiting = { reason: this.offline.has(node) ? 'ErrImagePull' : 'RunContainerError', message: `on ${node}` }
+      const status = { containerStatuses: [{ name: 'c', state: { waiting } }] }
+      await this.#client.resource(pods).patch(name, 'default', { status }, { subresource: 'status' })
       return
     }
     if (tieOf(pod)?.isRevoked === true) this.plane.confirmFencing(pod)
