@@ -29,6 +29,10 @@ describe('public DNS', () => {
     deepEqual((await site.measure('peer-2', 'reboots')).unexpected, [])
   })
 
+  it('a server that leaves costs no request', async () => {
+    deepEqual((await site.measure('peer-2', 'leaves')).unexpected, [])
+  })
+
   it('a new host and a wildcard are served by HTTPS without a visit to the provider', async () => {
     const { cluster, nameServer } = site
     const pebble = cleanUp.adopt(await Pebble.beside(cluster, { resolver: nameServer.endpoint }), (one) => one.stop())

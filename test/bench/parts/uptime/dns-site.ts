@@ -36,7 +36,7 @@ services:
 `
 
 /** What happens to a public machine. */
-export type ServerFault = 'is killed' | 'reboots' | 'gets a new address'
+export type ServerFault = 'is killed' | 'reboots' | 'leaves' | 'gets a new address'
 
 /** What {@link DnsSite.measure} has found. */
 export interface DnsMeasurement extends Outcome {
@@ -104,8 +104,9 @@ export class DnsSite {
     const [removedMs, causedMs] = await Promise.all([removal.then(() => performance.now()), this.#cause(name, fault)])
     await until('the visitors to forget it', async () => !visitors.addresses.includes(address))
     await sleep(5_000)
-    const outcome = outcomeOf(await visitors.stop(), fault === 'reboots' ? [] : [{ fromMs, toMs: causedMs }])
-    if (fault !== 'gets a new address') await local.startMachine(name)
+    const isPlanned = fault === 'reboots' || fault === 'leaves'
+    const outcome = outcomeOf(await visitors.stop(), isPlanned ? [] : [{ fromMs, toMs: causedMs }])
+    if (fault === 'is killed' || fault === 'reboots') await local.startMachine(name)
     // Causing a fault takes a while, and that time counts too.
     const recoverySeconds = outcome.recoverySeconds.map((seconds) => seconds + (causedMs - fromMs) / 1_000)
     return { ...outcome, recoverySeconds, startMs: fromMs, removalSeconds: (removedMs - fromMs) / 1_000, wasWriter }
@@ -115,6 +116,7 @@ export class DnsSite {
   async #cause(name: string, fault: ServerFault): Promise<number> {
     if (fault === 'reboots') await shutDown(this.cluster, name)
     if (fault === 'gets a new address') await this.cluster.local.cause(name, { kind: 'move' })
+    else if (fault === 'leaves') await this.shoal('leave', '--data-dir', this.cluster.dataDirectory(name))
     else await this.cluster.local.killMachine(name)
     return performance.now()
   }
