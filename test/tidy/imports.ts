@@ -56,7 +56,7 @@ export const mayImport: { readonly [zone: string]: readonly string[] } = {
   'node/backup': ['node/public-dns/model', 'node/images/model', 'node/copies/api.ts', 'node/base', 'node/objects', 'node/platform', 'protocol/base', 'node:*'],
   'node/backup/model': ['node/copies/api.ts', 'node/base', 'node/objects'],
   // The part of backups that only a peer runs; the command, which reads and writes the files, must not load it.
-  'node/backup/state': ['node/backup/model', 'node/images/model', 'node/copies/api.ts', 'node/backup', 'node/base', 'node/objects', 'node/resources', 'node/apiserver', 'node/client', 'node/store', 'node/peer', 'protocol/base', 'protocol/message', 'node:*'],
+  'node/backup/state': ['node/backup/model', 'node/images/model', 'node/copies/api.ts', 'node/backup', 'node/base', 'node/objects', 'node/resources', 'node/apiserver', 'node/client', 'node/store', 'node/peer', 'node/platform', 'protocol/base', 'protocol/message', 'node:*'],
   'node/undo': ['node/copies/api.ts', 'node/base', 'node/objects', 'node/resources', 'node/identity', 'node/client', 'node/store', 'node/peer', 'node:*'],
   // Before a machine reboots, it evicts Pods as their disruption budgets allow.
   'node/upgrade': ['node/objects', 'node/client', 'node/base', 'node/platform', 'node/store', 'node/peer', 'protocol/base', 'protocol/message', 'protocol/state', 'node:*'],
