@@ -114,6 +114,11 @@ export const areas: readonly Area[] = [
     tests: ['test/node/deploy/rollout/pruning.test.ts'],
   },
   {
+    name: 'writers',
+    sources: ['node/deploy/rollout/single-writer.ts', 'node/objects/volumes/writers.ts'],
+    tests: ['test/node/deploy/rollout/single-writer.test.ts', 'test/node/objects/volumes/writers.test.ts'],
+  },
+  {
     name: 'images',
     sources: [
       'node/images/keeper.ts namedOf handOver lookAfter',
