@@ -4,7 +4,7 @@ import type { UndoStep } from '../base/control.ts'
 import type { Clock } from '../base/clock.ts'
 import { delay, timestamp } from '../base/clock.ts'
 import { messageOf } from '../base/errors.ts'
-import { ApiError, ifNotFound, isAlreadyExists, isNotFound } from '../client/errors.ts'
+import { ApiError, ifNotFound, isAlreadyExists, isConflict, isNotFound } from '../client/errors.ts'
 import type { Transport } from '../client/types.ts'
 import { mapField, objectsIn, stringIn, withFields } from '../objects/access.ts'
 import type { JsonObject } from '../objects/json.ts'
@@ -16,9 +16,9 @@ import { setAside } from '../objects/volumes/set-aside.ts'
 import { fieldOf } from '../base/control.ts'
 import { type CopiedData, type KeptData, typed } from './claim-data.ts'
 import { writerStays } from './errors.ts'
-import { kindServedMs, kindServedPollMs, stoppedMs, stoppedPollMs } from './limits.ts'
+import { kindServedMs, kindServedPollMs, maxUpdateAttempts, stoppedMs, stoppedPollMs } from './limits.ts'
 import { shownComeback, shownFields, shownStep } from './showing.ts'
-import type { Comeback, UndoPlan } from './undo-plan.ts'
+import { type Comeback, rebased, type Revision, type UndoPlan } from './undo-plan.ts'
 import { removedFirst } from './writers.ts'
 
 export interface ActingDeps {
@@ -198,13 +198,27 @@ class Acting {
     }
   }
 
-  async change(object: JsonObject): Promise<{ readonly error?: string; readonly note?: string }> {
-    const path = `${this.#deps.pathOf(object)}/${nameOf(object)}`
+  async change(revision: Revision): Promise<{ readonly error?: string; readonly note?: string }> {
     let note: string | undefined
     const wasStored = (warnings: readonly string[]): void => void (note = warnings.join('; '))
-    const error = await this.#told(() => this.#deps.transport.send({ method: 'PUT', path, body: object, wasStored }))
+    const error = await this.#told(() => this.#put(revision, wasStored))
     if (error !== undefined) return { error }
     return note === undefined ? {} : { note }
+  }
+
+  /** Controllers update the status while earlier steps run. That must not leave an undo half done. */
+  async #put(revision: Revision, wasStored: (warnings: readonly string[]) => void, attempt = 1): Promise<unknown> {
+    const { transport, pathOf } = this.#deps
+    const path = `${pathOf(revision.object)}/${nameOf(revision.object)}`
+    try {
+      return await transport.send({ method: 'PUT', path, body: revision.object, wasStored })
+    } catch (error) {
+      if (!isConflict(error) || attempt >= maxUpdateAttempts) throw error
+      const now: JsonObject = Object(await transport.send({ method: 'GET', path }))
+      const object = rebased(revision, now)
+      if (object === undefined) throw error
+      return this.#put({ ...revision, object }, wasStored, attempt + 1)
+    }
   }
 
   /** It may have gone with its owner already. */
@@ -260,8 +274,10 @@ export async function act(plan: UndoPlan, deps: ActingDeps, done: UndoStep[]): P
     const error = await acting.giveOwners(one)
     if (error !== undefined) done.push(shownStep('change', one.object, { error }))
   }
-  for (const { object, fields } of plan.revisions)
-    done.push(shownStep('change', object, { fields: shownFields(object, fields), ...(await acting.change(object)) }))
+  for (const revision of plan.revisions) {
+    const { object, fields } = revision
+    done.push(shownStep('change', object, { fields: shownFields(object, fields), ...(await acting.change(revision)) }))
+  }
   for (const object of plan.removals.filter((one) => !first.includes(one)))
     done.push(shownStep('delete', object, tell(await acting.remove(object))))
 }

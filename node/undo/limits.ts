@@ -22,3 +22,5 @@ export const plansMost = 4
 /** A workload whose files another one gets must be gone after so long, or the undo ends before it starts that one. */
 export const stoppedMs = 10 * 60_000
 export const stoppedPollMs = 250
+/** How often an object is written while its status keeps changing. After that, the step fails. */
+export const maxUpdateAttempts = 10

@@ -34,6 +34,8 @@ export interface Revision {
   /** As it is to be, with the version on which that is based. */
   readonly object: JsonObject
   readonly fields: readonly FieldDifference[]
+  /** That version. */
+  readonly basis?: JsonObject
 }
 
 /** An object that is created again; a claim with the data that was kept of it. */
@@ -103,7 +105,11 @@ function revise(
   const { apiVersion, kind } = now
   const metadata = withFields(metadataOf(wanted), { resourceVersion: stringIn(now, 'metadata', 'resourceVersion') })
   return {
-    revision: { object: withFields(wanted, { apiVersion, kind, metadata }), fields: changedFields(now, wanted, shape) },
+    revision: {
+      object: withFields(wanted, { apiVersion, kind, metadata }),
+      fields: changedFields(now, wanted, shape),
+      basis: now,
+    },
     conflicts: told,
   }
 }
@@ -111,6 +117,13 @@ function revise(
 const isGoing = (object: JsonObject): boolean => stringIn(object, 'metadata', 'deletionTimestamp') !== ''
 const isSameObject = (left: JsonObject | undefined, right: JsonObject): boolean =>
   stringIn(left, 'metadata', 'uid') === stringIn(right, 'metadata', 'uid')
+
+/** The revision's object for a newer version. Undefined if more has changed than what the server keeps, such as status. */
+export function rebased({ object, basis }: Revision, now: JsonObject): JsonObject | undefined {
+  if (!isSameObject(basis, now) || !isEqual(written(basis), written(now))) return undefined
+  const resourceVersion = stringIn(now, 'metadata', 'resourceVersion')
+  return mapField(object, 'metadata', (metadata) => withFields(metadata, { resourceVersion }))
+}
 
 const ownersOf = (object: JsonObject): readonly string[] =>
   objectsIn(object, 'metadata', 'ownerReferences').map((owner) => stringIn(owner, 'uid'))

@@ -7,7 +7,7 @@ import { stringIn } from '../../../node/objects/access.ts'
 import type { JsonObject } from '../../../node/objects/json.ts'
 import { act } from '../../../node/undo/acting.ts'
 import type { KeptData } from '../../../node/undo/claim-data.ts'
-import { kindServedMs } from '../../../node/undo/limits.ts'
+import { kindServedMs, maxUpdateAttempts } from '../../../node/undo/limits.ts'
 import type { Comeback, UndoPlan } from '../../../node/undo/undo-plan.ts'
 import { makeSnapshot, testKey } from '../../support/copies/fixtures.ts'
 import { FakeApi } from '../../support/api/fake-api.ts'
@@ -41,7 +41,7 @@ async function carryOut(plan: Partial<UndoPlan>, ...answers: (Error | undefined)
     bodies.push(JSON.stringify(body))
     const answer = answers.shift()
     if (answer !== undefined) throw answer
-    return { metadata: { uid: 'new' } }
+    return { metadata: { uid: 'new', resourceVersion: '8' }, status: { replicas: 1 } }
   }
   let nowMs = 0
   const after: Clock['after'] = (_ms, run) => {
@@ -79,6 +79,21 @@ describe('undo / acting', () => {
     deepEqual((await carryOut({ returns: [{ ...comeback, owners: [{ uid: 'there' }] }] }, exists)).requests, [
       'POST PersistentVolumeClaim',
     ])
+  })
+
+  it('changes an object whose status was updated meanwhile, but none that was edited or replaced', async () => {
+    const conflict = refusal(409, 'Conflict')
+    const same = { metadata: { uid: 'new', resourceVersion: '7' }, status: { replicas: 2 } }
+    const change = (basis: JsonObject, ...answers: (Error | undefined)[]) =>
+      carryOut({ revisions: [{ object: objectOf('Deployment', 'web'), fields: [], basis }] }, ...answers)
+    const { errors, bodies } = await change(same, conflict)
+    deepEqual(errors, [])
+    match(bodies, /"resourceVersion":"8"/)
+    deepEqual((await change({ ...same, spec: { paused: true } }, conflict)).errors, ['Conflict'])
+    deepEqual((await change({ metadata: { uid: 'other' } }, conflict)).errors, ['Conflict'])
+    deepEqual((await change(same, refusal(422, 'Invalid'))).errors, ['Invalid'])
+    const always = Array.from({ length: maxUpdateAttempts }, () => [conflict, undefined]).flat()
+    deepEqual((await change(same, ...always)).errors, ['Conflict'])
   })
 
   it('says if the data did not come back', async () => {

@@ -146,12 +146,10 @@ describe('deploy / rollout / preflight', function () {
     const ownerReferences = [{ apiVersion: 'apps/v1', kind: 'StatefulSet', name: 'pg', uid: 'u', controller: true }]
     const containers = [{ name: 'c', image: 'pg', volumeMounts: [{ name: 'v', mountPath: '/v' }] }]
     const volumes = [{ name: 'v', persistentVolumeClaim: { claimName: 'data' } }]
-    await client
-      .resource(pods)
-      .create({
-        metadata: { name: 'pg-0', namespace: 'shop', ownerReferences },
-        spec: { nodeName: 'a', containers, volumes },
-      })
+    await client.resource(pods).create({
+      metadata: { name: 'pg-0', namespace: 'shop', ownerReferences },
+      spec: { nodeName: 'a', containers, volumes },
+    })
     await setReady('pg-0', 'True')
     const clock = { ...session.clock, bootMs: () => session.clock.bootMs() * 100 }
     await rejects(checkMove({ client, clock }, ['shop/data']), /no node has its image/)
