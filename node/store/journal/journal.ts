@@ -1,6 +1,6 @@
 // The journal: what people have changed, and what followed from it, for as long as its bound in bytes allows. It lies
 // in files of its own beside the state, which it outlives: `shoal diff` and `shoal undo` read it hours or days later.
-// Entries are written some at a time, before the state that they lead to, so that whatever is applied again after a
+// Entries are synced some at a time, before the state that they lead to, so that whatever is applied again after a
 // crash is known here or comes again. The oldest file goes first.
 import { appendFile, mkdir, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -11,6 +11,7 @@ import type { SnapshotMark } from '../../../protocol/message/entry.ts'
 import type { AppliedEntry } from '../../../protocol/state/machine.ts'
 import type { Row } from '../../../protocol/state/rows.ts'
 import { writeFileAtomic } from '../../platform/files/atomic-write.ts'
+import { syncFolder } from '../../platform/files/sync.ts'
 import { journalFileBytes, journalFrameLeastBytes, journalPendingBytes } from '../limits.ts'
 import type { ChangeRecorder } from '../types.ts'
 import { journalEntry, type JournalEntry } from './entry.ts'
@@ -222,7 +223,8 @@ export class Journal implements ChangeRecorder {
     }
     const bytes = await packFrames(entries)
     try {
-      await appendFile(this.#path(file.number), bytes, { mode: 0o600 })
+      await appendFile(this.#path(file.number), bytes, { mode: 0o600, flush: true })
+      if (file.sizeBytes === 0) await syncFolder(this.#options.directory)
     } catch (error) {
       // What is there of it ends the file.
       files.push({ number: file.number + 1, sizeBytes: 0, frames: 0 })

@@ -6,7 +6,7 @@ import { runYear, seededSteps, type Steps } from '../../bench/parts/year/year.ts
 
 const root = join(import.meta.dirname, '../../..')
 const fixedSteps = parseSteps(
-  'restore-broken-pipe:1,change-database+low-disk,backup,restore,undo-deletion,use-folder,rename-service,cut-power',
+  'restore-broken-pipe:1,change-database+low-disk,backup,restore,undo-deletion+power@300,use-folder,rename-service',
 )
 const randomSteps = 4
 
