@@ -4,6 +4,7 @@ import type { ContainerPort, Pod, PodTemplateSpec, Service, ServicePort } from '
 import type { EndpointSlice } from '../objects/generated/discovery-v1.ts'
 import { containsLabels } from '../objects/pods/label-match.ts'
 import { isPodActive, isPodReady } from '../objects/pods/lifecycle.ts'
+import { isOfProject } from '../objects/pods/projects.ts'
 import { endpointsIn, serviceNameLabel } from '../objects/services/endpoints.ts'
 import { servesEveryPort } from '../objects/services/every-port.ts'
 import { isOnPeers } from '../objects/services/on-peers.ts'
@@ -69,7 +70,8 @@ function addressCauses(service: Service, world: World): readonly Cause[] {
 }
 
 /** A selector that chooses nothing is misspelt, or the workload that it means has no Pods. */
-function noPodCause(namespace: string, selector: Labels, world: World): Cause {
+function noPodCause(service: Service, selector: Labels, world: World): Cause {
+  const { namespace = '' } = service.metadata
   const what = `No Pod has the labels ${labelsText(selector)}`
   const makers = <T extends Maker>(kind: Kind<T>, why: (workload: T, world: World) => Answer): readonly Answer[] =>
     (world.list(kind, namespace) ?? [])
@@ -84,6 +86,8 @@ function noPodCause(namespace: string, selector: Labels, world: World): Cause {
   if (!behind.every(isWell)) return leadingTo(what, behind)
   if (lasting.length > 0) return { ...broken(what, 'Scale its workload up.'), behind }
   if (behind.length > 0) return { ...note('It has Pods only while its Job runs'), behind }
+  if (isOfProject(service))
+    return broken(what, 'A deployment was interrupted, or the workload was deleted. Run `shoal deploy` again.')
   const misses = (world.list(kinds.pods, namespace) ?? [])
     .filter(isPodActive)
     .flatMap(({ metadata: { name, labels = {} } }) => {
@@ -193,7 +197,7 @@ function endpointCauses(asked: Asked, world: World): readonly Cause[] {
   const pods = world.labelled(kinds.pods, namespace, selector)?.filter(isPodActive)
   if (pods === undefined) return [note('You may not read its Pods')]
   const [first] = pods
-  if (first === undefined) return [noPodCause(namespace, selector, world)]
+  if (first === undefined) return [noPodCause(asked.service, selector, world)]
   const ofPorts = portCauses(asked, pods)
   const ofPods = podCauses(asked, pods, world)
   // Endpoints that lack for a port that no Pod has are not waited for.

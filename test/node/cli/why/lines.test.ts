@@ -142,7 +142,15 @@ describe('cli / why / objects', function () {
       service('typo', 'nmaed') +
       service('sick') +
       service('none')
-    await cluster.fill('doors', pods + services + service('outside', 'named', '', 'type: LoadBalancer'))
+    const ofProject = `
+---
+apiVersion: v1
+kind: Service
+metadata: { name: renamed, labels: { app.kubernetes.io/managed-by: shoal, app.kubernetes.io/part-of: doors } }
+spec: { selector: { app: renamed }, ports: [{ port: 80 }] }
+---
+`
+    await cluster.fill('doors', pods + services + ofProject + service('outside', 'named', '', 'type: LoadBalancer'))
     await says('named', 'doors', /^It is Ready/)
     deepEqual((await says('service/named', 'doors', /./)).split('\n'), [
       'No Pod has a port named "http", to which its port 80 leads',
@@ -154,6 +162,7 @@ describe('cli / why / objects', function () {
       'doors',
       /^No Pod declares port 8080, to which its port 80 leads\n {2}Its Pods declare 80\./,
     )
+    await says('service/renamed', 'doors', /^No Pod has the labels app=renamed\n.*Run `shoal deploy` again/)
     await says('service/typo', 'doors', /^No Pod has the labels app=nmaed\n {2}Pod named has app=named, not app=nmaed/)
     await says(
       'service/sick',
