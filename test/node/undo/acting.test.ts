@@ -165,7 +165,7 @@ describe('undo / acting', () => {
   it('reports each failure and goes on, unless the cluster takes no writes', async () => {
     const object = objectOf('ConfigMap', 'a')
     const plan = { revisions: [{ object, fields: [] }], removals: [object] }
-    const { errors, bodies } = await carryOut(plan, refusal(409, 'Conflict'), refusal(403, 'Forbidden'))
+    const { errors, bodies } = await carryOut(plan, refusal(409, 'Conflict'), undefined, refusal(403, 'Forbidden'))
     deepEqual(errors, ['Conflict', 'Forbidden'])
     match(bodies, /"preconditions":{"uid":"old-a"}/)
     await rejects(carryOut(plan, refusal(503, 'ServiceUnavailable')), ApiError)

@@ -93,7 +93,7 @@ export class Owner {
     await this.until('the site to answer, or `shoal why` to say that it does not', async () => {
       if ((await this.observer.visit()) !== undefined) return true
       await sleep(2_000)
-      return (await this.machines.shoal('why')).includes(`${namespace}/`)
+      return (await this.machines.shoal('why')).includes(` in ${namespace}`)
     })
   }
 
