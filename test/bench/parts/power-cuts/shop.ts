@@ -68,6 +68,7 @@ export class Shop {
     cleanUp.defer(() => shop.killCommands())
     await shop.shoal('image', 'load', await postgresImage())
     await shop.deploy({ version: 0 })
+    await cluster.favourPods()
     await shop.check()
     return shop
   }
