@@ -4,7 +4,7 @@ import { changesDatabase } from '../../objects/returning/database-jobs.ts'
 import { isWithin } from '../compose/disk.ts'
 import { folderOf, type LiveMount, mountsOf, pinnedMachine } from '../convert/live.ts'
 import { isDatabaseFolder } from '../convert/storage/databases.ts'
-import { machinePath } from '../convert/storage/machine-paths.ts'
+import { holdsData } from '../convert/storage/machine-paths.ts'
 import { importsIn, onImportedVolumes } from '../convert/storage/imports.ts'
 import type { Conversion, ProjectObject, Workload } from '../convert/types.ts'
 import { hasCompleted } from '../rollout/jobs.ts'
@@ -64,11 +64,11 @@ export function planRollback(
   return { ...names, objects, workloads, inactive, hosts, builds: [], images: [], ports: [], warnings: [] }
 }
 
-function storageOf({ volume, subPath }: LiveMount): string | undefined {
+function storageOf({ volume, subPath, target }: LiveMount): string | undefined {
   const claim = volume.persistentVolumeClaim?.claimName
   if (claim !== undefined) return subPath === '' ? `the volume ${claim}` : `${subPath} in the volume ${claim}`
   const folder = folderOf(volume, subPath)
-  return folder !== undefined && machinePath(folder).isLasting ? folder : undefined
+  return folder !== undefined && holdsData(folder, target) ? folder : undefined
 }
 
 /** The same path on another node is another folder. Without `node.hostname`, the scheduler may pick any node. */

@@ -4,7 +4,7 @@ import { findHostConflict } from '../../client/host-conflicts.ts'
 import { pods } from '../../client/resource-types.ts'
 import type { Pod } from '../../objects/generated/core-v1.ts'
 import { folderOf, mountsOf, pinnedMachine } from '../convert/live.ts'
-import { machinePath } from '../convert/storage/machine-paths.ts'
+import { holdsData } from '../convert/storage/machine-paths.ts'
 import { type Conversion, type FolderWriter, managerLabel, type ProjectObject } from '../convert/types.ts'
 import { hostTaken } from './errors.ts'
 import { manager, projectOf, serviceOf } from './kinds.ts'
@@ -16,7 +16,7 @@ export function writersIn(object: ProjectObject, running: readonly Pod[] = []): 
   const { namespace = '' } = object.metadata
   return mountsOf(object).flatMap(({ service, target, readOnly, volume, subPath, pod }) => {
     const folder = folderOf(volume, subPath)
-    if (folder === undefined || readOnly || !machinePath(folder).isLasting) return []
+    if (folder === undefined || readOnly || !holdsData(folder, target)) return []
     const placed = running.find((each) => each.metadata.namespace === namespace && serviceOf(each) === service)
     const machine = pinnedMachine(pod) ?? (object.kind === 'DaemonSet' ? undefined : placed?.spec?.nodeName)
     return [{ namespace, service, image: pod.containers[0]?.image ?? '', folder, target, machine }]

@@ -8,7 +8,7 @@ import { folderOf, mountsOf } from '../live.ts'
 import { objectName } from '../names.ts'
 import { addClaim, namedVolume } from './claims.ts'
 import { type FolderImport, importFromAnnotation, importsIn, requestedImports } from './imports.ts'
-import { machinePath } from './machine-paths.ts'
+import { holdsData, machinePath } from './machine-paths.ts'
 import { checkSharing, otherWriters, writerOf, writersText } from './sharing.ts'
 import type { Mounting } from './types.ts'
 
@@ -85,7 +85,7 @@ function warnOfNoBackup(
   const name = objectName([...new Set([service.name, basename(folder)])].join('-'))
   const line = `{ type: bind, source: ${yamlText(folder)}, target: ${yamlText(target)}, x-shoal: { volume: ${name} } }`
   const looksLikeFile = /[^/]\.(conf|cfg|ini|json|ya?ml|toml|xml|env|pem|key|crt|db|sqlite3?|sock)$/.test(folder)
-  const canBecomeVolume = service.deploy.mode !== 'global' && !looksLikeFile
+  const canBecomeVolume = service.deploy.mode !== 'global' && !looksLikeFile && machinePath(folder).isLasting
   const offer = canBecomeVolume ? `. To make it a volume with its data, write: ${line}` : ''
   findings.warn(origin, `${folder} has no copy and is in no backup${offer}`)
 }
@@ -94,8 +94,8 @@ function warnOfNoBackup(
 export function checkHostFolders(service: Service, mountings: readonly Mounting[], converting: Converting): void {
   for (const mounting of mountings) {
     const { backing, subPath, readOnly, target } = mounting
-    const folder = backing.kind === 'other' && backing.isLasting ? folderOf(backing.source, subPath) : undefined
-    if (folder === undefined) continue
+    const folder = backing.kind === 'other' ? folderOf(backing.source, subPath) : undefined
+    if (folder === undefined || !holdsData(folder, target)) continue
     const isOfMachine = folder.startsWith('/')
     if (isOfMachine) checkNotImported(folder, mounting, converting)
     if (readOnly || service.mounts.some((mount) => mount.target === target && mount.isShared === true)) continue

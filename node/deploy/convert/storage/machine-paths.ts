@@ -1,9 +1,12 @@
 // Paths of the machine that runs a Pod, and which of them can hold a service's data. Pure.
-import { isSystemPath } from '../../../objects/volumes/writers.ts'
+import { isDatabaseFolder, isSystemPath } from '../../../objects/volumes/writers.ts'
 import type { OtherBacking } from './types.ts'
 
 /** An empty claim. It lies on one machine, and so holds those Pods there that keep data in paths of the machine. */
 export const machineClaim = 'machine'
+
+/** Whether a folder that is mounted at `target` has a service's data. A database may lie under /run/media or /tmp. */
+export const holdsData = (folder: string, target: string): boolean => !isSystemPath(folder) || isDatabaseFolder(target)
 
 /** A path of the machine that runs the Pod. */
 export function machinePath(path: string): OtherBacking {

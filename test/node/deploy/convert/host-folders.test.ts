@@ -1,6 +1,7 @@
 // Folders of the machines: who may share one, and the line that makes a volume of it.
 import { deepEqual, doesNotMatch, equal, match, throws } from 'node:assert/strict'
 import type { ConvertOptions } from '../../../../node/deploy/convert/types.ts'
+import { storageChanges } from '../../../../node/deploy/history/plan.ts'
 import { writersIn } from '../../../../node/deploy/rollout/other-projects.ts'
 import { converted } from '../../../support/projects/folders.ts'
 
@@ -34,6 +35,14 @@ describe('deploy / convert / host folders', () => {
       [service('redis', 'd:/data') + nfs, service('redis', 'd:/data') + nfs],
     ] as const)
       throws(() => beside(other, own), /compose.yaml:2: .*app of the project shop runs the same program/, own)
+  })
+
+  it('guards a database in a folder of the system too, but offers no volume for it', () => {
+    const postgres = service('postgres', '/run/media/disk/db:/var/lib/postgresql/data')
+    throws(() => beside(postgres, postgres), /runs the same program/)
+    match(beside(redis, postgres), /is in no backup$/m)
+    const moved = converted(postgres.replace('/run/media', '/mnt')).conversion
+    match(storageChanges(moved, objectsOf(postgres)).join(), /in place of \/run\/media/)
   })
 
   it('names other sharing, and sharing that is deployed already', () => {
