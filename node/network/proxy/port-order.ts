@@ -39,7 +39,13 @@ export function userText({ kind, name }: PortUser): string {
   return kind === 'service' ? `the Service ${name}` : `a Pod in the namespace ${name}`
 }
 
-/** Appends those of `present` that are new, in their order, and drops who has been away for too long. */
+/** The Services of a namespace share a place, so that a renamed one does not lose its port to another project. */
+function placeOf(user: PortUser): string {
+  const [namespace = ''] = user.name.split('/')
+  return idOf(user.kind === 'service' ? { ...user, name: namespace } : user)
+}
+
+/** Adds those of `present` that are new, in their order, and drops who has been away for too long. */
 export function nextOrder(
   before: readonly SeenUser[],
   present: readonly PortUser[],
@@ -53,7 +59,8 @@ export function nextOrder(
   // A program never loses its place: however long sshd was stopped, it must be reachable when it runs again.
   const kept = [...users.values()].filter(({ name, seenMs }) => name === program || nowMs - seenMs < keptPlaceMs)
   const published = new Set(kept.filter(({ kind }) => kind !== 'socket').map(({ port }) => port))
-  return kept.filter(({ port }) => published.has(port))
+  const ordered = [...Map.groupBy(kept, placeOf).values()].flat()
+  return ordered.filter(({ port }) => published.has(port))
 }
 
 function covers({ address, kind }: PortUser, other: string): boolean {

@@ -148,6 +148,19 @@ describe('network / proxy / the first user of a port', () => {
     deepEqual([await podGets(80), [...(await ports.owners([]))]], [false, [['80/tcp', 'shop/z']]])
   })
 
+  it('a renamed Service keeps its port against another namespace that waits for it', async () => {
+    ports.note('shop/old', publishing('old', 5432))
+    await ports.owners([])
+    equal(await podGets(5432), false)
+    ports.note('shop/old', undefined)
+    await podGets(5432)
+    ports.note('shop/new', publishing('new', 5432))
+    equal(await podGets(5432), false)
+    api.clock.advance(3_600_000)
+    equal(await podGets(5432), false)
+    deepEqual(refusalsOf('new'), [])
+  })
+
   it('sshd keeps its port while it starts after a boot, and gets it back after a long stop', async () => {
     listen(22, '0.0.0.0')
     equal(await podGets(22), false)
