@@ -89,7 +89,7 @@ export const volumeRestoreVerb: Verb = {
     })
     context.out(`${claim} has what was saved. Start its Pods again.`)
     if (answer?.keptMs !== undefined)
-      context.out(`Its previous data is kept for up to ${shortDuration(answer.keptMs)}: shoal volume revert ${claim}`)
+      context.out(`Any previous data is kept for up to ${shortDuration(answer.keptMs)}: shoal volume revert ${claim}`)
     context.err(migrationNote)
     return 0
   },

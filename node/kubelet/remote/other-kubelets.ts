@@ -55,8 +55,8 @@ async function bodyOf(node: string, response: IncomingMessage): Promise<string> 
     throw otherPeerFailed.make({ peer: node, reason: messageOf(error) }, error)
   }
   const text = Buffer.concat(chunks).toString()
-  if ((response.statusCode ?? 500) >= 300) throw otherPeerFailed.make({ peer: node, reason: text === '' ? `status ${response.statusCode}` : text })
-  return text
+  if ((response.statusCode ?? 500) < 300) return text
+  throw otherPeerFailed.make({ peer: node, reason: text.trim() || `status ${response.statusCode}`, hasAnswered: true })
 }
 
 /** One request to a kubelet; answers the body of a success. Throws SHOAL_OTHER_PEER_FAILED. */

@@ -61,6 +61,12 @@ describe('kubelet / remote / other kubelets', () => {
     equal(await callKubelet('n1', at, { method: 'POST', path: '/images', timeoutMs: 2_000, stream: Readable.from(['ar', 'chive']) }), 'archive')
   })
 
+  it('does not report a refusal as a node that is down', async () => {
+    listener = (_, response) => response.writeHead(400).end('the archive is cut off\n')
+    const call = callKubelet('n1', at, { method: 'GET', path: '/', timeoutMs: 2_000 })
+    await rejects(call, { message: 'n1 reports: the archive is cut off' })
+  })
+
   it('names the peer and the cause of every failure', async () => {
     const failure = (expected: RegExp) => (error: unknown): boolean => otherPeerFailed.is(error) && error.details.peer === 'n1' && expected.test(error.details.reason)
     listener = (_, response) => response.writeHead(404).end('no such pod')
