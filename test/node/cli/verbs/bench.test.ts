@@ -7,7 +7,7 @@ describe('cli / verbs / bench', () => {
     const command = new TestCommand()
     const { status, err } = await command.run('bench', 'figures')
     equal(status, 2)
-    deepEqual(err[0], 'shoal: figures: expected one of api, backup, catchup, deploy, failover, heal, idle, ingress, kubernetes, mirrors, notify, pods, power-cuts, pressure, proxy, reads, scale, sim, size, soak, start, tunnel, uptime, volumes, writes')
+    deepEqual(err[0], 'shoal: figures: expected one of api, backup, catchup, deploy, failover, heal, idle, ingress, kubernetes, mirrors, notify, pods, power-cuts, pressure, proxy, reads, scale, sim, size, soak, start, tunnel, uptime, volumes, writes, year')
     await command.end()
   })
 })
