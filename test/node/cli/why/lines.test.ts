@@ -142,13 +142,11 @@ describe('cli / why / objects', function () {
       service('typo', 'nmaed') +
       service('sick') +
       service('none')
-    const ofProject = `
----
+    const ofProject = `---
 apiVersion: v1
 kind: Service
 metadata: { name: renamed, labels: { app.kubernetes.io/managed-by: shoal, app.kubernetes.io/part-of: doors } }
 spec: { selector: { app: renamed }, ports: [{ port: 80 }] }
----
 `
     await cluster.fill('doors', pods + services + ofProject + service('outside', 'named', '', 'type: LoadBalancer'))
     await says('named', 'doors', /^It is Ready/)
