@@ -80,6 +80,6 @@ describe('tidy / reference', () => {
 
   it('docs/performance.md names every benchmark', () => {
     const names = sources(['test/bench']).filter(({ code }) => code.includes('benchOptions(process.argv')).map(({ path }) => path.replace(/.*\/|\.ts$/g, ''))
-    deepEqual([...textOf('docs/performance.md').matchAll(/^\| `(\w+)` \|/gm)].map(([, name]) => name).sort(), names.sort())
+    deepEqual([...textOf('docs/performance.md').matchAll(/^\| `([\w-]+)` \|/gm)].map(([, name]) => name).sort(), names.sort())
   })
 })
