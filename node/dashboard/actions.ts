@@ -1,6 +1,6 @@
 // What the dashboard does to the cluster, each with its question: all through the public API, with the signed-in user's rights.
 // A refusal is shown in the server's words.
-import { retryAfterOf } from '../base/back-off.ts'
+import { retryAfterOf } from './shared.ts'
 import { read, Refused, send } from './api.ts'
 import { pathOf, kinds } from './objects.ts'
 import type { Item, Kind, Node, Pod, Workload } from './objects.ts'

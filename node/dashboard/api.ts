@@ -1,7 +1,7 @@
 // Requests to the public API with the session of this browser: the page sends the signature of its token, the browser adds the rest in a
 // cookie. The signature is kept where all tabs of this address find it, and no page of another port does. A session that has ended is told
 // to whoever listens, once, so that the page can ask for a new sign-in; every other refusal becomes an error with the server's own words.
-import { noQuorumHeader } from '../objects/no-quorum.ts'
+import { noQuorumHeader } from './shared.ts'
 
 export class Refused extends Error {
   override readonly name = 'Refused'

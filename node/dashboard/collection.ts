@@ -2,7 +2,7 @@
 // shows it subscribes; the watch ends some seconds after the last has left. Changes are told in bundles, a few times a second.
 // They come whole, or as the rows that the server makes for kubectl, which it does for every kind.
 import { useLayoutEffect, useReducer } from 'preact/hooks'
-import { BackOff } from '../base/back-off.ts'
+import { BackOff } from './shared.ts'
 import { ask, read, Refused } from './api.ts'
 import type { Item } from './objects.ts'
 

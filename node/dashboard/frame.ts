@@ -2,7 +2,7 @@
 import { h } from 'preact'
 import type { JSX } from 'preact'
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
-import { noQuorumEffect } from '../objects/no-quorum.ts'
+import { noQuorumEffect } from './shared.ts'
 import { wayOver } from './api.ts'
 import { duration } from './health.ts'
 import { anyPageOf, anyPlace, listOf } from './objects.ts'

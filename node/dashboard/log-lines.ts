@@ -1,6 +1,6 @@
 // The lines of one container's log, followed: each with its time, by which the log goes on after a connection was lost,
 // and no line comes twice. It ends when the Pod is gone.
-import { BackOff } from '../base/back-off.ts'
+import { BackOff } from './shared.ts'
 import { ask, Refused } from './api.ts'
 import { kinds, pathOf } from './objects.ts'
 

@@ -1,5 +1,5 @@
 // Pods that a selector just misses: the usual reason why a Service has no endpoints. Pure.
-import { missOf } from '../why/near-labels.ts'
+import { missOf } from './shared.ts'
 import type { Pod } from './objects.ts'
 
 export interface NearMiss {

@@ -36,12 +36,7 @@ const libraries: { readonly [address: string]: Library } = {
   'xterm.js': { name: '@xterm/xterm', file: () => join(dirname(resolve('@xterm/xterm')), 'xterm.mjs') },
   'xterm.css': { name: '@xterm/xterm/css', file: () => join(dirname(resolve('@xterm/xterm')), '../css/xterm.css') },
   'why.js': shared('why/for-pages.ts'),
-  'answer.js': shared('why/answer.ts'),
-  'near-labels.js': shared('why/near-labels.ts'),
-  'back-off.js': shared('base/back-off.ts'),
-  'no-quorum.js': shared('objects/no-quorum.ts'),
-  'project-record.js': shared('objects/pods/project-record.ts'),
-  'projects.js': shared('objects/pods/projects.ts'),
+  'shared.js': { name: '\\.\\.?/shared.ts', file: () => join(pages, 'shared.ts') },
   'yaml.js': { name: 'js-yaml', file: () => join(dirname(resolve('js-yaml')), 'browser/js-yaml.esm.min.mjs') },
 }
 

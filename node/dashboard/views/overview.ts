@@ -2,7 +2,7 @@
 // right, and leads to what is not. Who may not see Nodes or peers sees the rest.
 import { h } from 'preact'
 import type { JSX } from 'preact'
-import { levelOf, rootCause } from '../../why/answer.ts'
+import { levelOf, rootCause } from '../shared.ts'
 import { useCollection } from '../collection.ts'
 import { judged, troubleOf, useExplained, useTroubles } from '../explained.ts'
 import { age, eventMs, nodeHealth, podHealth, toneWords, workloadHealth } from '../health.ts'

@@ -1,9 +1,8 @@
 // The projects of `shoal deploy`, and the page of each: its services, hosts, volumes and history.
 import { h } from 'preact'
 import type { ComponentChild, JSX } from 'preact'
-import { originText, parseRecord, recordName, shortImage } from '../../objects/pods/project-record.ts'
+import { managerLabel, originText, parseRecord, recordName, serviceLabel, shortImage, stoppedKey } from '../shared.ts'
 import type { RevisionSummary } from '../../objects/pods/project-record.ts'
-import { managerLabel, serviceLabel, stoppedKey } from '../../objects/pods/projects.ts'
 import { send } from '../api.ts'
 import { useCollection } from '../collection.ts'
 import { useExplained } from '../explained.ts'

@@ -2,7 +2,7 @@
 // that each can be sent to somebody else. What is special about a kind is its look, in pod.ts and looks.ts.
 import { h } from 'preact'
 import type { ComponentChild, JSX } from 'preact'
-import { levelOf } from '../../why/answer.ts'
+import { levelOf } from '../shared.ts'
 import { askDelete } from '../actions.ts'
 import { useCollection } from '../collection.ts'
 import { failing } from '../explained.ts'

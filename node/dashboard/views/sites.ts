@@ -1,7 +1,7 @@
 // The page of sites: each host that the cluster serves, with its certificate and what stands in its way.
 import { h } from 'preact'
 import type { ComponentChild, JSX } from 'preact'
-import { levelOf, rootCause } from '../../why/answer.ts'
+import { levelOf, rootCause } from '../shared.ts'
 import type { Certificate } from '../../why/certificate.ts'
 import type { Site } from '../../why/sites.ts'
 import { useCollection } from '../collection.ts'

@@ -2,7 +2,7 @@
 // objects behind it.
 import { h } from 'preact'
 import type { ComponentChild, JSX } from 'preact'
-import { isWell, levelOf } from '../../why/answer.ts'
+import { isWell, levelOf } from '../shared.ts'
 import type { Answer, Cause, Subject } from '../../why/answer.ts'
 import { useExplained } from '../explained.ts'
 import { anyPageOf, kinds, pageOf } from '../objects.ts'

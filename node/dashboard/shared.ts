@@ -1,0 +1,8 @@
+// The small functions and constants that the page shares with the daemon. Browsers get them as one module, without the
+// rest of their files.
+export { BackOff, retryAfterOf } from '../base/back-off.ts'
+export { noQuorumEffect, noQuorumHeader } from '../objects/no-quorum.ts'
+export { originText, parseRecord, recordName, shortImage } from '../objects/pods/project-record.ts'
+export { managerLabel, serviceLabel, stoppedKey } from '../objects/pods/projects.ts'
+export { isWell, levelOf, rootCause } from '../why/answer.ts'
+export { missOf } from '../why/near-labels.ts'
