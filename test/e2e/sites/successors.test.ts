@@ -73,6 +73,9 @@ describe('e2e / sites / successors', function () {
     compose('db', { environment: { VERSION: '2' } })
     doesNotMatch(await shoal('deploy', 0, limited), /pulling|stops before/)
     compose('db', { environment: { VERSION: '3' } })
+    // Undo reverts the last change of a person, not that of a service account.
+    await shoal('deploy')
+    compose('db', { environment: { VERSION: '4' } })
     await kubectl('cordon peer-1')
     for (const line of ['deploy', 'restart', 'rollback', 'undo deployment/db -n shop --yes'])
       await refused(line, /were unschedulable/)
