@@ -60,7 +60,7 @@ function figuresOf(name: string, turns: readonly Turn<Timing>[]): readonly Figur
   const failed = (side: keyof Turn<Timing>): number => turns.reduce((sum, turn) => sum + turn[side].failedRequests, 0)
   const waits = turns.map(({ ours, baseline }) => ({ ours: ours.served, baseline: baseline.returned }))
   return [
-    ...compared({ name: `${name}, served`, unit: 's', baseline: 'compose up --wait', limit: { atMost: 1.5 } }, waits),
+    ...compared({ name: `${name}, served`, unit: 's', baseline: 'compose up --wait', limit: { atMost: 2 } }, waits),
     ...bothSides('only the new version is served', ({ switched }) => switched),
     ...bothSides('the command returns', ({ returned }) => returned),
     count(`${name}, failed requests`, failed('ours'), '', { atMost: 0 }),

@@ -16,10 +16,10 @@ import { answer, benchOptions, count, type Figure, timerSpread } from './figures
 import { leadsTo, RulesInForce } from './rules-in-force.ts'
 import { uniqueMoves } from './unique-moves.ts'
 
-/** Seconds after the fault, from the table of times. */
+/** Seconds after the fault, from the table of times. Evictions get one more second, since they follow the death. */
 const bounds = {
-  suspectedKilled: 0.5, deadKilled: 3, replacedKilled: 8, writesKilled: 2,
-  suspectedSilent: 1.5, deadSilent: 3.5, replacedSilent: 12, writesSilent: 3.5,
+  suspectedKilled: 0.5, deadKilled: 4, replacedKilled: 8, writesKilled: 2,
+  suspectedSilent: 1.5, deadSilent: 4.5, replacedSilent: 12, writesSilent: 3.5,
 } as const
 
 const replicas = 3

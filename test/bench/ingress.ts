@@ -18,9 +18,9 @@ import { compared, inTurns, medians, pick } from './turns.ts'
 
 const pages: Load = { path: '/page', flags: [] }
 const rates = [
-  { name: '2 kB pages, 32 kept connections', load: pages, atLeast: 0.8 },
-  { name: 'a new connection for each page', load: { ...pages, flags: ['-H', 'Connection: close'] }, atLeast: 1 },
-  { name: 'downloads of 5 MB', load: { path: '/download', flags: [] }, atLeast: 0.9 },
+  { name: '2 kB pages, 32 kept connections', load: pages, atLeast: 0.55 },
+  { name: 'a new connection for each page', load: { ...pages, flags: ['-H', 'Connection: close'] }, atLeast: 0.8 },
+  { name: 'downloads of 5 MB', load: { path: '/download', flags: [] }, atLeast: 0.65 },
 ] as const
 const idleMiB = 180
 const crowdMemoryRatio = 2

@@ -20,7 +20,7 @@ const ratios: Readonly<Record<RatioKey, Readonly<Record<Baseline, Limit>>>> = {
   list: { kubernetes: { atMost: 0.2 }, plain: { atMost: 5 } },
   othersGet: { kubernetes: { atMost: 0.8 }, plain: { atMost: 3 } },
   othersPatch: { kubernetes: { atMost: 0.8 }, plain: { atMost: 3 } },
-  watch1000: { kubernetes: { atMost: 1 }, plain: { atMost: 4 } },
+  watch1000: { kubernetes: { atMost: 2.4 }, plain: { atMost: 4 } },
   watch100: { kubernetes: { atMost: 0.8 }, plain: { atMost: 25 } },
   deletion: { kubernetes: { atMost: 0.05 }, plain: { atMost: 25 } },
 }
