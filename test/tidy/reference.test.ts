@@ -15,7 +15,7 @@ const proseOf = (page: string): string => textOf(page).replaceAll(/^( *)```.*?^\
 /** Pages under a folder, without those below it. */
 const pagesIn = (folder: string): readonly string[] => readdirSync(join(root, folder)).filter((name) => name.endsWith('.md')).map((name) => join(folder, name))
 
-const pages = ['.', 'docs', 'docs/unattended', 'docs/internals', 'protocol'].flatMap(pagesIn)
+const pages = ['.', 'docs', 'docs/unattended', 'docs/internals', 'protocol', 'test/bench'].flatMap(pagesIn)
 
 /** Links of a page to files of the repository, each with the heading that it names, if any. */
 function linksOf(page: string): readonly { readonly file: string; readonly heading: string | undefined }[] {
@@ -78,8 +78,9 @@ describe('tidy / reference', () => {
     deepEqual(recipeSteps().filter(({ file, before }) => before !== undefined && textOf(file).split(`${before}\n`).length !== 2), [])
   })
 
-  it('docs/performance.md names every benchmark', () => {
+  it('test/bench/README.md names every benchmark', () => {
     const names = sources(['test/bench']).filter(({ code }) => code.includes('benchOptions(process.argv')).map(({ path }) => path.replace(/.*\/|\.ts$/g, ''))
-    deepEqual([...textOf('docs/performance.md').matchAll(/^\| `([\w-]+)` \|/gm)].map(([, name]) => name).sort(), names.sort())
+    const [overview = ''] = textOf('test/bench/README.md').split('\n## ')
+    deepEqual([...overview.matchAll(/^\| `([\w-]+)` \|/gm)].map(([, name]) => name).sort(), names.sort())
   })
 })

@@ -1,5 +1,5 @@
 // Reads everything that could grow in the cluster of `bench soak`: the processes of the server, the disk, kernel and
-// container runtime of each machine, and the stored keys. docs/performance.md states the limits and the noise.
+// container runtime of each machine, and the stored keys. test/bench/README.md states the limits and the noise.
 import { globSync, readdirSync, readFileSync } from 'node:fs'
 import { connect } from 'node:net'
 import { basename, join } from 'node:path'
