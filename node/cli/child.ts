@@ -2,7 +2,7 @@
 // is a program of its own. Only the exit status comes back.
 import { spawn } from 'node:child_process'
 import { constants } from 'node:os'
-import type { CliContext } from './verb.ts'
+import { type CliContext, flagName } from './verb.ts'
 
 /** The signals by which a person, a terminal or a service manager ends a command. */
 export const endingSignals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
@@ -31,10 +31,9 @@ export function runProgram(
 }
 
 /** The flags that were given, as words again. */
-export function wordsOf(flags: { readonly [name: string]: string | boolean | undefined }, names: readonly string[]): readonly string[] {
-  return names.flatMap((name) => {
-    const value = flags[name]
+export function wordsOf(flags: { readonly [name: string]: string | boolean | undefined }): readonly string[] {
+  return Object.entries(flags).flatMap(([name, value]) => {
     if (value === undefined || value === false) return []
-    return value === true ? [`--${name}`] : [`--${name}`, value]
+    return value === true ? [flagName(name)] : [flagName(name), value]
   })
 }

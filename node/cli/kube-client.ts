@@ -8,21 +8,12 @@ import type { HttpTransportOptions } from '../client/http-transport.ts'
 import { parseKubeconfig } from './kubeconfig.ts'
 import type { KubeconfigAccess } from './kubeconfig.ts'
 import { kubeconfigsOf, readAccess, serverOverride } from './remote/access.ts'
+import type { TargetFlags } from './remote/flags.ts'
 import { askSocket } from './target.ts'
-import type { CliContext, Flags } from './verb.ts'
-
-/** Of verbs that speak to the API as a user: which cluster. */
-export const clusterFlags = [
-  ['--kubeconfig <file>', 'as kubectl takes it (default: KUBECONFIG, the cluster of `shoal up`, or ~/.kube/config)'],
-  ['--context <name>', 'of the kubeconfig (default: its current one)'],
-  ['--server <url>', "another peer's API, in place of the kubeconfig's"],
-] as const
-
-/** The same with a namespace. */
-export const kubeFlags = [...clusterFlags, ['-n, --namespace <name>', 'default: default']] as const
+import type { Action, CliContext } from './verb.ts'
 
 /** Where the cluster is, and as whom to speak to it. */
-export async function accessOf(context: CliContext, flags: Flags): Promise<KubeconfigAccess> {
+export async function accessOf(context: CliContext, flags: TargetFlags): Promise<KubeconfigAccess> {
   const files = kubeconfigsOf(context, flags)
   if (files.length > 0) return readAccess(context, flags, files)
   const override = serverOverride(flags)
@@ -45,7 +36,7 @@ export function transportOptionsOf({
 /** Runs `use` with a client and closes it afterwards. */
 export async function withClient<T>(
   context: CliContext,
-  flags: Flags,
+  flags: TargetFlags,
   use: (client: Client) => Promise<T>,
   options: Pick<HttpTransportOptions, 'onHeaders'> = {},
 ): Promise<T> {
@@ -55,4 +46,19 @@ export async function withClient<T>(
   } finally {
     await transport.close()
   }
+}
+
+/** One run of a verb that speaks to the API. */
+export interface ClientCall<Arguments = readonly [], Values = TargetFlags> {
+  readonly context: CliContext
+  readonly client: Client
+  readonly args: Arguments
+  readonly flags: Values
+}
+
+/** The `run` of such a verb. */
+export function usingClient<Arguments, Values extends TargetFlags>(
+  work: (call: ClientCall<Arguments, Values>) => Promise<number>,
+): Action<Arguments, Values> {
+  return (context, args, flags) => withClient(context, flags, (client) => work({ context, client, args, flags }))
 }

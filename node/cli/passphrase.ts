@@ -16,9 +16,9 @@ export const passphraseFlag = [
 ] as const
 
 /** The passphrase in the file that was named; undefined when none was. */
-export async function passphraseInFile(flags: Flags): Promise<string | undefined> {
-  const file = flags['passphrase-file']
-  if (typeof file !== 'string') return undefined
+export async function passphraseInFile(flags: Flags<[typeof passphraseFlag]>): Promise<string | undefined> {
+  const file = flags.passphraseFile
+  if (file === undefined) return undefined
   const bytes = await readFile(file).catch((error: unknown) => {
     throw badArgument.make(
       { argument: `--passphrase-file ${file}`, expected: `a file that can be read (${messageOf(error)})` },

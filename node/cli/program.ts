@@ -8,7 +8,7 @@ import { flagOf } from '../config/read.ts'
 import { ownVersion } from '../platform/files/version.ts'
 import { flagUnsupported } from './errors.ts'
 import { namingOnce } from './remote/naming.ts'
-import type { CliContext, FlagLists, Verb, VerbGroup } from './verb.ts'
+import type { CliContext, CommonFlags, Flag, GivenOptions, Verb, VerbGroup } from './verb.ts'
 import { daemonVerb } from './verbs/run-daemon.ts'
 
 /** Default folder of `shoal up`. */
@@ -18,13 +18,30 @@ export function defaultHome(environment: { readonly [name: string]: string | und
   return join(environment['XDG_DATA_HOME'] ?? join(environment['HOME'] ?? '/tmp', '.local/share'), 'shoal')
 }
 
-/** The lists fill while the command line is parsed. */
-function collectValues(command: Command): FlagLists {
-  const lists: { [name: string]: string[] } = {}
-  for (const option of command.options.filter(({ required }) => required)) {
-    command.on(`option:${option.name()}`, (value: string) => (lists[option.name()] ??= []).push(value))
+/** Adds the flags. Answers their values, which fill while the command line is parsed. */
+function addFlags(command: Command, flags: readonly Flag[]): CommonFlags {
+  const given: { [key: string]: unknown } = {}
+  for (const [syntax, help, values] of flags) {
+    const option = new Option(syntax, help)
+    const key = option.attributeName()
+    const all: string[] = []
+    command.addOption(option).on(`option:${option.name()}`, (value: string) => {
+      if (typeof values === 'function') values(value)
+      all.push(value)
+      // Commander's own value would also be true for a `--no-` flag that was not given. A list outweighs its `--no-` flag.
+      if (!Array.isArray(given[key])) given[key] = values === 'repeatable' ? all : command.getOptionValue(key)
+    })
   }
-  return lists
+  return given
+}
+
+/** The same for the daemon's options. */
+function addOptions(command: Command, options: CliContext['options']): GivenOptions {
+  const given: { [name: string]: string } = {}
+  for (const option of options.filter(({ hidden }) => hidden !== true)) {
+    command.option(...flagOf(option)).on(`option:${option.name}`, (value: string) => (given[option.name] = value))
+  }
+  return given
 }
 
 function refuseFlag(command: Command, option: Option, reason: string): void {
@@ -57,24 +74,14 @@ function attach(parent: Command, verb: Verb, context: CliContext, finish: (statu
   }
   command.description(verb.summary)
   for (const argument of words.filter((word) => /^[<[]/.test(word))) command.argument(argument)
-  const options = verb.takesOptions === true ? context.options.filter((option) => option.hidden !== true) : []
-  for (const [flag, help] of [...verb.flags, ...options.map(flagOf)]) command.option(flag, help)
+  const flags = addFlags(command, verb.flags)
+  const options = addOptions(command, verb.takesOptions === true ? context.options : [])
   if (verb.examples.length > 0) command.addHelpText('after', `\nExamples:\n${verb.examples.map((example) => `  ${example}`).join('\n')}`)
-  if (verb.passThrough === true) command.allowUnknownOption().allowExcessArguments().passThroughOptions()
   if (verb.takesCommand === true) command.passThroughOptions()
   for (const [flag, reason] of verb.refusedFlags ?? []) refuseFlag(command, new Option(flag), reason)
-  const lists = collectValues(command)
-  command.action(async (...received: unknown[]) => {
-    const flags: { [name: string]: string | boolean | undefined } = {}
-    for (const option of command.options) {
-      const value: unknown = command.getOptionValue(option.attributeName())
-      // `--no-open` is false under the name `open`.
-      if (typeof value === 'string' || typeof value === 'boolean') flags[option.negate ? option.name().slice('no-'.length) : option.name()] = value
-    }
-    const declared = received.slice(0, command.registeredArguments.length).flat().filter((value) => typeof value === 'string')
-    const args = verb.passThrough === true ? command.args : declared
-    const home = typeof flags['home'] === 'string' ? flags['home'] : context.home
-    finish(await verb.run(namingOnce({ ...context, home }, verb, flags), args, flags, lists))
+  command.action(async () => {
+    const home = flags.home ?? context.home
+    finish(await verb.run(namingOnce({ ...context, home }, verb, flags), command.args, flags, options))
   })
 }
 

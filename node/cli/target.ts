@@ -11,30 +11,14 @@ import { machineLayout, yardLayout } from './machines/layout.ts'
 import { readYardConfig, yardRuns } from './machines/yard-process.ts'
 import { kubeconfigsOf, readAccess } from './remote/access.ts'
 import { clusterOutOfReach, noCluster, onMachineOnly } from './remote/errors.ts'
+import type { TargetFlags } from './remote/flags.ts'
 import { remoteRequest } from './remote/request.ts'
 import { reportTransfer } from './remote/transfer.ts'
 import { isOnItsWay } from './service.ts'
-import type { CliContext, Flags } from './verb.ts'
+import { type CliContext, givenFlags } from './verb.ts'
 
 /** Of the daemon that systemd runs. */
 const machineSocket = '/var/lib/shoal/shoal.sock'
-
-/** Flags of verbs that speak only to a daemon on this machine. */
-export const socketFlags = [
-  ['--data-dir <folder>', 'of the daemon to ask (default: that of `shoal up` when it runs, else /var/lib/shoal)'],
-  ['--home <folder>', 'of `shoal up`'],
-  ['--peer <n>', 'which peer of `shoal up` to ask (default: the first that answers)'],
-] as const
-
-/** The same with those that name a kubeconfig, for verbs that have their own --server. */
-export const kubeconfigFlags = [
-  ['--kubeconfig <file>', 'use the cluster of this kubeconfig (default if this machine is not a peer: KUBECONFIG, or ~/.kube/config)'],
-  ['--context <name>', 'of the kubeconfig (default: its current one)'],
-  ...socketFlags,
-] as const
-
-/** Flags of verbs that work from anywhere. */
-export const targetFlags = [['--server <url>', "another peer's API, in place of the kubeconfig's"], ...kubeconfigFlags] as const
 
 /** Whether this machine has a daemon of its own, also one that is stopped or that only root may ask. */
 function hasOwnDaemon(): boolean {
@@ -46,40 +30,39 @@ function hasOwnDaemon(): boolean {
 }
 
 /** Whether a command goes through a kubeconfig. On a peer, and beside `shoal up`, it does only if a flag says so. */
-export function isRemote(context: CliContext, flags: Flags, isPeer = hasOwnDaemon()): boolean {
-  const given = (names: readonly string[]): string | undefined => names.find((name) => flags[name] !== undefined)
-  const local = given(['data-dir', 'peer'])
-  const remote = given(['kubeconfig', 'context', 'server'])
-  if (local !== undefined && remote !== undefined) throw badArgument.make({ argument: `--${local} --${remote}`, expected: 'only one of the two' })
+export function isRemote(context: CliContext, flags: TargetFlags, isPeer = hasOwnDaemon()): boolean {
+  const [local] = givenFlags(flags, ['dataDir', 'peer'])
+  const [remote] = givenFlags(flags, ['kubeconfig', 'context', 'server'])
+  if (local !== undefined && remote !== undefined) throw badArgument.make({ argument: `${local} ${remote}`, expected: 'only one of the two' })
   if (remote !== undefined) return true
-  if (local !== undefined || flags['home'] !== undefined || isPeer || yardRuns(context.home)) return false
+  if (local !== undefined || flags.home !== undefined || isPeer || yardRuns(context.home)) return false
   const [file] = kubeconfigsOf(context, flags)
   // That of a stopped `shoal up` leads nowhere, and the socket's error says why.
   return file !== undefined && resolve(file) !== resolve(yardLayout(context.home).kubeconfig)
 }
 
 /** For verbs whose --server is an address to print: it is connected to only by a command that is remote anyway. */
-export function withPrintedServer(context: CliContext, flags: Flags): Flags {
+export function withPrintedServer(context: CliContext, flags: TargetFlags): TargetFlags {
   const others = { ...flags, server: undefined }
   return isRemote(context, others) ? flags : others
 }
 
 /** Throws SHOAL_ON_MACHINE_ONLY if the command would go through a kubeconfig. `hint` says what to do from there. */
-export function requireOwnMachine(context: CliContext, flags: Flags, command: string, hint: string): void {
+export function requireOwnMachine(context: CliContext, flags: TargetFlags, command: string, hint: string): void {
   if (isRemote(context, flags)) throw onMachineOnly.make({ command, hint })
 }
 
 /** By the flags of a running command, which stays with its cluster if the current context is switched meanwhile. */
-const targets = new WeakMap<Flags, Promise<KubeconfigAccess | undefined>>()
+const targets = new WeakMap<TargetFlags, Promise<KubeconfigAccess | undefined>>()
 
 /** Finds the command's cluster, and names it. Answers the way through the API; undefined for a socket. */
-export function findTarget(context: CliContext, flags: Flags): Promise<KubeconfigAccess | undefined> {
+export function findTarget(context: CliContext, flags: TargetFlags): Promise<KubeconfigAccess | undefined> {
   const target = targets.get(flags) ?? readTarget(context, flags)
   targets.set(flags, target)
   return target
 }
 
-async function readTarget(context: CliContext, flags: Flags): Promise<KubeconfigAccess | undefined> {
+async function readTarget(context: CliContext, flags: TargetFlags): Promise<KubeconfigAccess | undefined> {
   if (!isRemote(context, flags)) {
     nameLocalCluster(context, flags)
     return undefined
@@ -89,9 +72,9 @@ async function readTarget(context: CliContext, flags: Flags): Promise<Kubeconfig
   return readAccess(context, flags, files)
 }
 
-function nameLocalCluster(context: CliContext, flags: Flags): void {
-  const directory = flags['data-dir']
-  if (typeof directory === 'string') context.nameCluster?.(`this machine's (${directory})`)
+function nameLocalCluster(context: CliContext, flags: TargetFlags): void {
+  const directory = flags.dataDir
+  if (directory !== undefined) context.nameCluster?.(`this machine's (${directory})`)
   else if (yardRuns(context.home)) context.nameCluster?.(`shoal up (${context.home})`)
   else if (hasOwnDaemon()) context.nameCluster?.(`this machine's (${dirname(machineSocket)})`)
 }
@@ -100,12 +83,12 @@ function nameLocalCluster(context: CliContext, flags: Flags): void {
 export const isUnanswered = (error: unknown): boolean => daemonUnreachable.is(error) || daemonStarts.is(error) || clusterOutOfReach.is(error)
 
 /** Sockets to try, best first. */
-export function sockets(context: CliContext, flags: Flags): readonly string[] {
-  const dataDirectory = flags['data-dir']
-  if (typeof dataDirectory === 'string') return [join(dataDirectory, 'shoal.sock')]
+export function sockets(context: CliContext, flags: TargetFlags): readonly string[] {
+  const dataDirectory = flags.dataDir
+  if (dataDirectory !== undefined) return [join(dataDirectory, 'shoal.sock')]
   const config = readYardConfig(context.home)
   if (config !== undefined && yardRuns(context.home)) {
-    const numbers = typeof flags['peer'] === 'string' ? [Number(flags['peer'])] : Array.from({ length: config.peers }, (_, i) => i + 1)
+    const numbers = flags.peer !== undefined ? [Number(flags.peer)] : Array.from({ length: config.peers }, (_, i) => i + 1)
     return numbers.map((number) => machineLayout(config.home, config.subnet, number).socket)
   }
   return [machineSocket]
@@ -149,14 +132,14 @@ async function withProgress<Answer>(context: CliContext, request: ControlRequest
 }
 
 /** Asks the command's cluster, over a socket or through the API. */
-export async function askDaemon<Answer = unknown>(context: CliContext, flags: Flags, request: ControlRequest): Promise<Answer> {
+export async function askDaemon<Answer = unknown>(context: CliContext, flags: TargetFlags, request: ControlRequest): Promise<Answer> {
   const access = await findTarget(context, flags)
   if (access !== undefined) return withProgress(context, request, (whole) => remoteRequest<Answer>(access, whole))
   return askSocket<Answer>(context, flags, request)
 }
 
 /** Asks the first daemon on this machine that answers and can do it. */
-export async function askSocket<Answer = unknown>(context: CliContext, flags: Flags, request: ControlRequest): Promise<Answer> {
+export async function askSocket<Answer = unknown>(context: CliContext, flags: TargetFlags, request: ControlRequest): Promise<Answer> {
   nameLocalCluster(context, flags)
   try {
     return await withProgress(context, request, (whole) => askAny<Answer>(sockets(context, flags), whole))

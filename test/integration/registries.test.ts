@@ -5,7 +5,7 @@ import { once } from 'node:events'
 import { createServer, type RequestListener, type Server } from 'node:http'
 import { checkPullFlag, obtainImages } from '../../node/cli/deploying/images.ts'
 import { withConnection } from '../../node/cli/deploying/connection.ts'
-import type { Flags } from '../../node/cli/verb.ts'
+import type { DeployFlags } from '../../node/cli/deploying/flags.ts'
 import { createClient } from '../../node/client/client.ts'
 import { deployments } from '../../node/client/resource-types.ts'
 import type { Transport } from '../../node/client/types.ts'
@@ -110,7 +110,7 @@ describe('integration / registries', () => {
 
   describe('deploying', () => {
     const command = new TestCommand()
-    const consent = { 'with-registry-auth': true }
+    const consent = { withRegistryAuth: true }
     let bench: DeployBench
     let image: string
     let first: string
@@ -137,7 +137,7 @@ describe('integration / registries', () => {
 
     function deploy(
       services: object,
-      flags: Flags = {},
+      flags: DeployFlags = {},
     ): Promise<{ readonly hasChanged: boolean; readonly said: string }> {
       bench.write('compose.yaml', JSON.stringify({ services }))
       const project = readProject({ folder: bench.folder, environment: {} })

@@ -16,9 +16,9 @@ import {
 import type { AccountSettings, AccountStatus } from '../../acme/model/account.ts'
 import { confirmed } from '../confirming.ts'
 import { poll } from '../polling.ts'
-import type { CliContext, FlagLists, Flags } from '../verb.ts'
+import type { CliContext, Flags } from '../verb.ts'
 import { accountNotMade } from './errors.ts'
-import { settingsFrom } from './settings.ts'
+import { accountFlags, type AcmeFlags, settingsFrom } from './settings.ts'
 
 const waiting = { everyMs: 200, timeoutMs: 90_000 }
 
@@ -67,21 +67,16 @@ async function tried(
   return status
 }
 
-async function agrees(context: CliContext, flags: Flags, terms: string): Promise<boolean> {
+async function agrees(context: CliContext, flags: AcmeFlags, terms: string): Promise<boolean> {
   context.out(`The certificate authority's terms of service: ${terms}`)
-  if (flags['agree-terms'] === true) return true
+  if (flags.agreeTerms === true) return true
   return process.stdin.isTTY && confirmed({}, 'acme setup', 'agree')
 }
 
 /** Makes the account, or changes it, by the flags. It shows the terms and asks, if they were not agreed to before. */
-export async function setUpAccount(
-  context: CliContext,
-  client: Client,
-  flags: Flags,
-  lists: FlagLists = {},
-): Promise<void> {
+export async function setUpAccount(context: CliContext, client: Client, flags: AcmeFlags): Promise<void> {
   const before = await settingsIn(client)
-  const settings = settingsFrom(context, flags, lists, before)
+  const settings = settingsFrom(context, flags, before)
   let status = await tried(client, settings, before)
   if (status.problem?.reason === termsNotAgreed && status.terms !== undefined) {
     if (!(await agrees(context, flags, status.terms)))
@@ -95,11 +90,15 @@ export async function setUpAccount(
 }
 
 /** For `deploy --email`: makes the account unless the cluster has one. An account that is there is not changed. */
-export async function ensureAccount(context: CliContext, client: Client, flags: Flags): Promise<void> {
+export async function ensureAccount(
+  context: CliContext,
+  client: Client,
+  flags: Flags<typeof accountFlags>,
+): Promise<void> {
   const [settings, status] = await Promise.all([settingsIn(client), statusIn(client)])
   if (settings === undefined || status?.url === undefined)
-    return setUpAccount(context, client, { email: flags['email'], 'agree-terms': flags['agree-terms'] })
-  if (settings.email !== flags['email'])
+    return setUpAccount(context, client, { email: flags.email, agreeTerms: flags.agreeTerms })
+  if (settings.email !== flags.email)
     context.err(
       'The cluster has an account for certificates already, with another address. `shoal acme setup --email` changes it.',
     )

@@ -6,7 +6,7 @@ import { isIP } from 'node:net'
 import { messageOf } from '../../base/errors.ts'
 import { type AccountSettings, letsEncrypt, readSettings } from '../../acme/model/account.ts'
 import { badArgument } from '../errors.ts'
-import type { CliContext, FlagLists, Flags } from '../verb.ts'
+import { type CliContext, flagName, type Flags } from '../verb.ts'
 
 /** Of every verb that can make the account. */
 export const accountFlags = [
@@ -24,24 +24,29 @@ export const authorityFlags = [
   ['--profile <name>', "the authority's name for a kind of certificate, such as shortlived"],
   ['--eab-key-id <id>', 'external account binding, which some authorities ask for'],
   ['--eab-hmac-key <key>', 'its key; SHOAL_ACME_EAB_HMAC_KEY keeps it out of the list of processes'],
-  ['--dns-server <address>', "ask this server where names lead, not the peers' own; may be repeated"],
+  ['--dns-server <address>', "ask this server where names lead, not the peers' own; may be repeated", 'repeatable'],
   [
     '--public-address <address>',
     'an address or name that leads to the cluster, though not from inside; may be repeated',
+    'repeatable',
   ],
 ] as const
+
+/** The values of both. */
+export type AcmeFlags = Flags<[...typeof accountFlags, ...typeof authorityFlags]>
+type Setting = Exclude<keyof AcmeFlags, 'agreeTerms'>
 
 const staging = 'https://acme-staging-v02.api.letsencrypt.org/directory'
 
 /** How each value must look, and what is said if it does not. */
-const forms: { readonly [flag: string]: readonly [isGood: (value: string) => boolean, expected: string] } = {
+const forms: { readonly [flag in Setting]?: readonly [isGood: (value: string) => boolean, expected: string] } = {
   email: [(value) => /^[^\s@,?]+@[^\s@,?]+\.[^\s@,?]+$/.test(value), 'one address such as you@example.org'],
   directory: [
     (value) => value === 'staging' || URL.parse(value)?.protocol === 'https:',
     'a URL that begins with https://, or staging',
   ],
-  'dns-server': [isServer, 'an IP address, with a port if that is not 53'],
-  'public-address': [(value) => isIP(value) !== 0 || /^[\w-]+(\.[\w-]+)+$/.test(value), 'an IP address or a host name'],
+  dnsServer: [isServer, 'an IP address, with a port if that is not 53'],
+  publicAddress: [(value) => isIP(value) !== 0 || /^[\w-]+(\.[\w-]+)+$/.test(value), 'an IP address or a host name'],
 }
 
 function isServer(value: string): boolean {
@@ -74,23 +79,22 @@ export function certificatesIn(file: string): string {
 /** The settings after this command line. What belongs to one authority is not carried over to another. */
 export function settingsFrom(
   { environment }: Pick<CliContext, 'environment'>,
-  flags: Flags,
-  lists: FlagLists,
+  flags: AcmeFlags,
   before: AccountSettings | undefined,
 ): AccountSettings {
-  const given = (flag: string): readonly string[] | undefined => {
-    const typed = typeof flags[flag] === 'string' ? (lists[flag] ?? [flags[flag]]) : undefined
-    const values = (typed ?? environment[`SHOAL_ACME_${flag.toUpperCase().replaceAll('-', '_')}`]?.split(','))?.map(
-      (value) => value.trim(),
-    )
+  const given = (flag: Setting): readonly string[] | undefined => {
+    const variable = `SHOAL_ACME${flagName(flag).toUpperCase().replaceAll(/-+/g, '_')}`
+    const typed = flags[flag] ?? environment[variable]?.split(',')
+    if (typed === undefined) return undefined
+    const values = [typed].flat().map((value) => value.trim())
     const [isGood, expected = ''] = forms[flag] ?? []
-    const bad = values?.find((value) => value !== '' && isGood?.(value) === false)
-    if (bad !== undefined) throw badArgument.make({ argument: `--${flag} ${bad}`, expected })
+    const bad = values.find((value) => value !== '' && isGood?.(value) === false)
+    if (bad !== undefined) throw badArgument.make({ argument: `${flagName(flag)} ${bad}`, expected })
     return values
   }
-  const list = (flag: string, kept: readonly string[]): readonly string[] =>
+  const list = (flag: Setting, kept: readonly string[]): readonly string[] =>
     given(flag)?.filter((value) => value !== '') ?? kept
-  const one = (flag: string, kept: string): string => (given(flag) ?? [kept]).at(-1) ?? ''
+  const one = (flag: Setting, kept: string): string => (given(flag) ?? [kept]).at(-1) ?? ''
   const blank = readSettings({ metadata: {} })
   const earlier = before ?? blank
   const named = one('directory', earlier.directory)
@@ -102,10 +106,10 @@ export function settingsFrom(
     agreedTerms: ofAuthority.agreedTerms,
     ca: given('ca') === undefined ? ofAuthority.ca : certificatesIn(one('ca', '')),
     profile: one('profile', ofAuthority.profile),
-    eabKeyId: one('eab-key-id', ofAuthority.eabKeyId),
-    eabHmacKey: one('eab-hmac-key', ofAuthority.eabHmacKey),
-    dnsServers: list('dns-server', earlier.dnsServers),
-    publicAddresses: list('public-address', earlier.publicAddresses),
+    eabKeyId: one('eabKeyId', ofAuthority.eabKeyId),
+    eabHmacKey: one('eabHmacKey', ofAuthority.eabHmacKey),
+    dnsServers: list('dnsServer', earlier.dnsServers),
+    publicAddresses: list('publicAddress', earlier.publicAddresses),
     retry: earlier.retry,
   }
   if ((settings.eabKeyId === '') !== (settings.eabHmacKey === ''))

@@ -7,7 +7,8 @@ import { isSameOrigin, isSamePath, settingChanges } from '../../deploy/history/s
 import { hostsOf, isVolume, isWorkload, keyOf, serviceOf } from '../../deploy/rollout/kinds.ts'
 import { originText, type ProjectOrigin, type ProjectSource } from '../../objects/pods/project-record.ts'
 import { confirmed } from '../confirming.ts'
-import type { CliContext, Flags } from '../verb.ts'
+import type { CliContext } from '../verb.ts'
+import type { DeployFlags } from './flags.ts'
 
 /** Something to tell before a project is changed. */
 export interface Concern {
@@ -18,7 +19,7 @@ export interface Concern {
 
 /** A deployment, and what it meets in the cluster. */
 export interface Comparison {
-  readonly flags: Flags
+  readonly flags: DeployFlags
   readonly project: Project
   /** The conversion without remembered hosts. */
   readonly draft: Conversion
@@ -35,11 +36,11 @@ export function originConcern(
   project: Project,
   last: ProjectOrigin | undefined,
   now: ProjectOrigin,
-  flags: Flags,
+  flags: DeployFlags,
 ): readonly Concern[] {
   if (last === undefined || isSameOrigin(last, now)) return []
   const line = `warning: the project ${project.name} was deployed from ${originText(last)}, and this is ${originText(now)}`
-  const isIdentified = flags['project-name'] !== undefined || project.isNamed === true || isSamePath(last, now)
+  const isIdentified = flags.projectName !== undefined || project.isNamed === true || isSamePath(last, now)
   return [{ lines: [line], asks: isIdentified ? 'people' : 'everybody' }]
 }
 
@@ -101,12 +102,12 @@ export const isAttended = ({ environment }: CliContext): boolean =>
 /** Prints the concerns, and asks if one calls for that. Throws where it must ask and cannot. */
 export async function mayGoOn(
   context: CliContext,
-  flags: Flags,
+  flags: DeployFlags,
   concerns: readonly Concern[],
   command: string,
   namespace: string,
 ): Promise<boolean> {
   for (const line of new Set(concerns.flatMap(({ lines }) => lines))) context.err(line)
   const mustAsk = concerns.some(({ asks }) => asks === 'everybody' || (asks === 'people' && isAttended(context)))
-  return !mustAsk || flags['diff'] === true || confirmed(flags, command, namespace)
+  return !mustAsk || flags.diff === true || confirmed(flags, command, namespace)
 }

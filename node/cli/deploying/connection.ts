@@ -14,7 +14,8 @@ import { badKubeconfig, daemonUnreachable, requestRefused } from '../errors.ts'
 import { accessOf, transportOptionsOf } from '../kube-client.ts'
 import type { KubeconfigAccess } from '../kubeconfig.ts'
 import { lineProgress } from '../progress.ts'
-import type { CliContext, Flags } from '../verb.ts'
+import type { TargetFlags } from '../remote/flags.ts'
+import type { CliContext } from '../verb.ts'
 import { clusterOutOfReach, noCluster } from '../remote/errors.ts'
 
 /** A cluster that has answered. */
@@ -49,7 +50,7 @@ async function greet(transport: Transport, server: string): Promise<void> {
 /** Runs `use` with the cluster that the flags name, and closes the connection afterwards. */
 export async function withConnection<T>(
   context: CliContext,
-  flags: Flags,
+  flags: TargetFlags,
   use: (connection: Connection) => Promise<T>,
 ): Promise<T> {
   const access = await accessOf(context, flags).catch((error: unknown) => {

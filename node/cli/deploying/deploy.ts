@@ -23,13 +23,14 @@ import type { ProjectSource } from '../../objects/pods/project-record.ts'
 import { keepCompiledCode } from '../../platform/linked/kept-code.ts'
 import { ensureAccount } from '../acme/account.ts'
 import { badArgument } from '../errors.ts'
-import type { CliContext, FlagLists, Flags } from '../verb.ts'
+import type { CliContext } from '../verb.ts'
 import { addressesOf, notesOf } from './addresses.ts'
 import { comeBackWarnings, isOlderCluster, lacksDockerDefaults } from './checks.ts'
 import { concernsOf, mayGoOn } from './concerns.ts'
 import { type Connection, withConnection } from './connection.ts'
 import { dataConcerns } from './data-concerns.ts'
 import { readEntrances } from './entrances.ts'
+import type { DeployFlags } from './flags.ts'
 import { checkHostsStay, hostFlagsIn, hostFlagsText, withHostFlags } from './host-flags.ts'
 import { checkPullFlag, obtainImages } from './images.ts'
 import { manifestsOf } from './manifests.ts'
@@ -40,7 +41,7 @@ import { deployDeps, timeoutMsOf, untilInterrupted } from './watching.ts'
 /** One run of the command. The environment of its context is the caller's. */
 interface Run extends Subject {
   readonly context: CliContext
-  readonly flags: Flags
+  readonly flags: DeployFlags
   readonly remarks: ReturnType<typeof remarksOf>
   readonly converting: ConvertOptions
   readonly deploying: DeployOptions
@@ -63,7 +64,7 @@ async function warnOfOlderNodes({ err }: CliContext, { client }: Connection, con
 
 function printManifests({ context, flags, project, services, converting }: Run): void {
   const whole = convert(project, converting)
-  const selected = services === undefined || flags['deps'] === false ? services : withDependencies(whole, services, [])
+  const selected = services === undefined || flags.deps === false ? services : withDependencies(whole, services, [])
   const conversion = selectServices(whole, selected, [])
   warn(context, conversion)
   const unbuilt = conversion.builds.flatMap(({ services }) => services)
@@ -90,7 +91,7 @@ async function optionsAfter(
   const { items } = await client.resource(persistentVolumeClaims).list({ namespace })
   const claims = new Set(items.map(({ metadata }) => metadata.name ?? ''))
   const served = new Map(live.flatMap((object) => hostsOf(object).map((host) => [host, serviceOf(object)])))
-  const last = flags['host'] === undefined ? hostFlagsIn(live) : undefined
+  const last = flags.host === undefined ? hostFlagsIn(live) : undefined
   if (last === undefined) return { ...converting, claims, served }
   const kept = { hosts: last.hosts, port: converting.port ?? last.port }
   say(`with ${hostFlagsText(kept)}, as last time; --no-host ends that`)
@@ -158,7 +159,7 @@ async function deployTo(run: Run, connection: Connection, draft: Conversion): Pr
   const { context, flags, project, services } = run
   const { client, say, server } = connection
   const { namespace } = draft
-  const isDiff = flags['diff'] === true
+  const isDiff = flags.diff === true
   say(isDiff ? `comparing ${namespace} with ${server}` : `deploying ${namespace} to ${server}`)
   // The builders answer while the cluster is read, unless ssh may prompt. A failure is reported when one is needed.
   const builders = namesRemoteDocker(context.environment) ? undefined : findBuilders(context.environment)
@@ -166,7 +167,7 @@ async function deployTo(run: Run, connection: Connection, draft: Conversion): Pr
   const live = await readOwn({ client, namespace }, draft)
   const started = live.filter((object) => !isStopped(object))
   const selected =
-    services === undefined || flags['deps'] === false ? services : withDependencies(draft, services, started)
+    services === undefined || flags.deps === false ? services : withDependencies(draft, services, started)
   const otherWriters = await otherWritersOf(run, connection, draft)
   const converting = { ...(await optionsAfter(run, connection, namespace, live)), live, selected, otherWriters }
   const whole = convert(project, converting)
@@ -175,7 +176,7 @@ async function deployTo(run: Run, connection: Connection, draft: Conversion): Pr
   for (const note of whole.notes ?? []) context.err(`note: ${findingText(note)}`)
   if (await isOlderCluster(client, namespace)) context.err(olderClusterWarning)
   for (const warning of await comeBackWarnings(client, unbuilt)) context.err(warning)
-  if (selected !== undefined && flags['host'] !== undefined) checkHostsStay(whole, selected, live)
+  if (selected !== undefined && flags.host !== undefined) checkHostsStay(whole, selected, live)
   await checkHosts(connection, unbuilt)
   checkAnnotations(unbuilt, live)
   checkWriters(whole, unbuilt, live)
@@ -183,7 +184,7 @@ async function deployTo(run: Run, connection: Connection, draft: Conversion): Pr
   const concerns = concernsOf({ ...run, draft, conversion: unbuilt, live, last, source: run.remarks.source })
   if (!(await mayGoOn(context, flags, concerns, 'deploy', namespace))) return 1
   if (isDiff && live.length === 0) return printDiff(run, connection, unbuilt)
-  if (flags['email'] !== undefined && !isDiff) await ensureAccount(context, client, flags)
+  if (flags.email !== undefined && !isDiff) await ensureAccount(context, client, flags)
   return untilInterrupted(connection, async (signal) => {
     const wanted = selectServices(whole, withFollowed(project, selected), live)
     const built = await obtainImages({ ...run, converting, wanted, connection, builders, signal })
@@ -205,20 +206,19 @@ async function deployTo(run: Run, connection: Connection, draft: Conversion): Pr
 export async function runDeploy(
   given: CliContext,
   argument: string | readonly string[] | undefined,
-  flags: Flags,
-  lists: FlagLists,
+  flags: DeployFlags,
 ): Promise<number> {
   const context = { ...given, environment: callersEnvironment(given.environment) }
-  if (flags['diff'] === true && flags['dry-run'] === true)
+  if (flags.diff === true && flags.dryRun === true)
     throw badArgument.make({ argument: '--diff', expected: 'no --dry-run beside it; --diff alone changes nothing' })
   checkPullFlag(flags, [argument ?? []].flat())
-  const deploying = { timeoutMs: timeoutMsOf(flags), goesBack: flags['rollback'] !== false }
-  const converting = requestedOptions(context.environment, flags, lists)
+  const deploying = { timeoutMs: timeoutMsOf(flags), goesBack: flags.rollback !== false }
+  const converting = requestedOptions(context.environment, flags)
   const runOf = (subject: Subject): Run => {
-    return { ...subject, context, flags, converting, deploying, remarks: remarksOf(subject, lists) }
+    return { ...subject, context, flags, converting, deploying, remarks: remarksOf(subject, flags) }
   }
-  const run = runOf(requestedSubject(context, [argument ?? []].flat(), flags, lists))
-  if (flags['dry-run'] === true) {
+  const run = runOf(requestedSubject(context, [argument ?? []].flat(), flags))
+  if (flags.dryRun === true) {
     printManifests(run)
     return 0
   }

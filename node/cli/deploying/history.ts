@@ -10,9 +10,10 @@ import { originText, type RevisionSummary, shortImage } from '../../objects/pods
 import { badArgument } from '../errors.ts'
 import { plainLine } from '../pod-words.ts'
 import { table } from '../table.ts'
-import type { CliContext, FlagLists, Flags } from '../verb.ts'
+import type { CliContext, JsonFlag } from '../verb.ts'
 import { lostHostWarnings } from './concerns.ts'
 import { withConnection } from './connection.ts'
+import type { ProjectFlags, RollbackFlags } from './flags.ts'
 import { projectNamespace } from './project-name.ts'
 import { deployDeps, timeoutMsOf, untilInterrupted } from './watching.ts'
 
@@ -38,12 +39,12 @@ function historyTable(revisions: readonly RevisionSummary[]): readonly string[] 
 }
 
 /** Answers the exit status. */
-export function runHistory(context: CliContext, flags: Flags, lists: FlagLists): Promise<number> {
-  const namespace = projectNamespace(context, flags, lists)
+export function runHistory(context: CliContext, flags: ProjectFlags & JsonFlag): Promise<number> {
+  const namespace = projectNamespace(context, flags)
   return withConnection(context, flags, async ({ client }) => {
     await deployedProject(client, namespace)
     const { source, revisions } = await readRecord({ client, namespace })
-    if (flags['json'] === true) {
+    if (flags.json === true) {
       context.out(JSON.stringify(revisions, undefined, 2))
     } else if (revisions.length === 0) {
       context.err(`${namespace} has no history yet. It begins with the next \`shoal deploy\`.`)
@@ -56,20 +57,15 @@ export function runHistory(context: CliContext, flags: Flags, lists: FlagLists):
 }
 
 /** Answers the exit status. */
-export function runRollback(
-  context: CliContext,
-  argument: string | undefined,
-  flags: Flags,
-  lists: FlagLists,
-): Promise<number> {
+export function runRollback(context: CliContext, argument: string | undefined, flags: RollbackFlags): Promise<number> {
   if (argument !== undefined && !/^[1-9]\d{0,8}$/.test(argument))
     throw badArgument.make({ argument, expected: 'the number of a revision from `shoal history`; -p names a project' })
-  const namespace = projectNamespace(context, flags, lists)
+  const namespace = projectNamespace(context, flags)
   const options = {
     revision: argument === undefined ? undefined : Number(argument),
     timeoutMs: timeoutMsOf(flags),
-    runsJobs: flags['jobs'] !== false,
-    acceptsOtherData: flags['yes'] === true,
+    runsJobs: flags.jobs !== false,
+    acceptsOtherData: flags.yes === true,
   }
   return withConnection(context, flags, async (connection) => {
     const live = await readDeployed(connection.client, namespace)

@@ -13,15 +13,16 @@ import { ensureNamespace } from '../../deploy/rollout/ownership.ts'
 import { sessionOf } from '../../deploy/rollout/session.ts'
 import { confirmed } from '../confirming.ts'
 import { badArgument } from '../errors.ts'
-import type { CliContext, Flags } from '../verb.ts'
+import type { CliContext } from '../verb.ts'
 import { sendImages } from './building.ts'
 import { type Concern, isAttended, mayGoOn } from './concerns.ts'
 import type { Connection } from './connection.ts'
+import type { DeployFlags } from './flags.ts'
 
 /** A deployment that needs its images. */
 export interface ImagesOrder {
   readonly context: CliContext
-  readonly flags: Flags
+  readonly flags: DeployFlags
   readonly project: Project
   readonly converting: ConvertOptions
   /** Names the images to build or send. */
@@ -32,9 +33,9 @@ export interface ImagesOrder {
 }
 
 /** Refuses Docker Compose's `--pull always`, which here would deploy an image called `always`. */
-export function checkPullFlag(flags: Flags, args: readonly string[]): void {
+export function checkPullFlag(flags: DeployFlags, args: readonly string[]): void {
   const value = args.find((word) => ['always', 'missing', 'never'].includes(word))
-  if (flags['pull'] === true && value !== undefined)
+  if (flags.pull === true && value !== undefined)
     throw badArgument.make({
       argument: `--pull ${value}`,
       expected: '--pull without a value, or pull_policy in the file',
@@ -44,7 +45,7 @@ export function checkPullFlag(flags: Flags, args: readonly string[]): void {
 function send({ context, flags, project, wanted, connection, builders, signal }: ImagesOrder): Promise<ConvertOptions> {
   const { environment, err } = context
   const { transport, say } = connection
-  const builderOutput = flags['verbose'] === true ? err : undefined
+  const builderOutput = flags.verbose === true ? err : undefined
   const warn = (line: string): void => err(`warning: ${line}`)
   const deps = { transport, environment, progress: say, builderOutput, warn, signal }
   const sender = imageSender(deps, wanted.namespace, builders)
@@ -55,15 +56,15 @@ function send({ context, flags, project, wanted, connection, builders, signal }:
   const pullsBase = ({ services, dockerfileInline }: Conversion['builds'][number]): boolean =>
     project.services
       .filter(({ name, image }) => services.includes(name) && dockerfileInline?.startsWith(`FROM ${image}\n`) === true)
-      .some((service) => pullPolicyOf(service, flags['pull'] === true) === 'always')
+      .some((service) => pullPolicyOf(service, flags.pull === true) === 'always')
   const builds = wanted.builds.map((build) => (pullsBase(build) ? { ...build, pull: true } : build))
   return sendImages(sender, { ...wanted, builds, neverPulled }, environment)
 }
 
 /** `--yes` is no consent: scripts pass it for other reasons. */
 async function consents({ context, flags, wanted }: ImagesOrder, registry: string, username: string): Promise<boolean> {
-  if (flags['with-registry-auth'] === true) return true
-  if (flags['yes'] === true || !isAttended(context)) return false
+  if (flags.withRegistryAuth === true) return true
+  if (flags.yes === true || !isAttended(context)) return false
   context.err(`${registry} needs a login. Store yours (${username}) in the cluster, so that the nodes can pull?`)
   context.err(`Everyone who can read Secrets or create Pods in the namespace ${wanted.namespace} can then use it.`)
   return confirmed({}, 'deploy', 'yes')
@@ -84,11 +85,11 @@ function pin(order: ImagesOrder, options: ConvertOptions): Promise<Pinned> {
     consents: (registry, username) => consents(order, registry, username),
     ensureNamespace: () => ensureNamespace(session, wanted),
   })
-  const renewsLogins = flags['with-registry-auth'] === true
+  const renewsLogins = flags.withRegistryAuth === true
   const resolver = { ...session, transport: connection.client.transport, logins, renewsLogins, warn, signal }
   return pinImages(
     { session, warn, resolve: (query) => resolveImage(resolver, query) },
-    { project, options, renewsLogins, pullsAll: flags['pull'] === true, isPreview: flags['diff'] === true },
+    { project, options, renewsLogins, pullsAll: flags.pull === true, isPreview: flags.diff === true },
   )
 }
 

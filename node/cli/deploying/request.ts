@@ -6,7 +6,8 @@ import { imageProject, readProject } from '../../deploy/compose/project.ts'
 import type { Project } from '../../deploy/compose/types.ts'
 import type { ConvertOptions } from '../../deploy/convert/types.ts'
 import { badArgument } from '../errors.ts'
-import { type CliContext, type FlagLists, type Flags, integerFlag } from '../verb.ts'
+import { type CliContext, givenFlags, integerFlag } from '../verb.ts'
+import type { DeployFlags } from './flags.ts'
 
 type Environment = CliContext['environment']
 
@@ -38,27 +39,22 @@ function folderOf(argument: string | undefined): string {
 }
 
 /** Of the image or folder in `argument`, else of the folder in which the command runs. */
-export function requestedProject(
-  environment: Environment,
-  argument: string | undefined,
-  flags: Flags,
-  lists: FlagLists,
-): Project {
-  const name = typeof flags['project-name'] === 'string' ? flags['project-name'] : undefined
+export function requestedProject(environment: Environment, argument: string | undefined, flags: DeployFlags): Project {
+  const name = flags.projectName
   if (argument === undefined || isPath(argument)) {
     return readProject({
       folder: folderOf(argument),
       environment,
       name,
-      files: lists['file'],
-      envFiles: lists['env-file'],
-      profiles: lists['profile'],
+      files: flags.file,
+      envFiles: flags.envFile,
+      profiles: flags.profile,
     })
   }
-  const misplaced = ['file', 'env-file', 'profile'].find((flag) => flags[flag] !== undefined)
+  const [misplaced] = givenFlags(flags, ['file', 'envFile', 'profile'])
   if (misplaced === undefined) return imageProject(argument, name)
   throw badArgument.make({
-    argument: `--${misplaced}`,
+    argument: misplaced,
     expected: 'a compose project, and not an image; -e gives an image its variables',
   })
 }
@@ -77,10 +73,10 @@ export function variableOf(given: string, environment: Environment): readonly [s
 }
 
 /** `--host`, `--port` and `--env`. */
-export function requestedOptions(environment: Environment, flags: Flags, lists: FlagLists): ConvertOptions {
+export function requestedOptions(environment: Environment, flags: DeployFlags): ConvertOptions {
   return {
-    hosts: lists['host'],
-    port: flags['port'] === undefined ? undefined : integerFlag(flags, 'port', 0, 1, 65_535),
-    environment: Object.fromEntries((lists['env'] ?? []).map((given) => variableOf(given, environment))),
+    hosts: flags.host || undefined,
+    port: flags.port === undefined ? undefined : integerFlag(flags, 'port', 0, 1, 65_535),
+    environment: Object.fromEntries((flags.env ?? []).map((given) => variableOf(given, environment))),
   }
 }

@@ -13,8 +13,9 @@ import { readRecord } from '../../deploy/history/store.ts'
 import { projectOf } from '../../deploy/rollout/kinds.ts'
 import type { ProjectOrigin, ProjectSource } from '../../objects/pods/project-record.ts'
 import { badArgument } from '../errors.ts'
-import type { CliContext, FlagLists, Flags } from '../verb.ts'
+import type { CliContext } from '../verb.ts'
 import type { Connection } from './connection.ts'
+import type { DeployFlags } from './flags.ts'
 import { isPath, requestedProject } from './request.ts'
 
 /** What is to be deployed. */
@@ -41,15 +42,15 @@ function checkServices({ services, inactiveServices }: Project, named: readonly 
  * Whether the compose project of the current folder has the service. A broken project does not stand in the way of an
  * image.
  */
-function isServiceHere(word: string, { environment, err }: CliContext, flags: Flags, lists: FlagLists): boolean {
+function isServiceHere(word: string, { environment, err }: CliContext, flags: DeployFlags): boolean {
   if (!/^[\w.-]+$/.test(word)) return false
   try {
-    const options = { folder: process.cwd(), environment, envFiles: lists['env-file'], name: word }
+    const options = { folder: process.cwd(), environment, envFiles: flags.envFile, name: word }
     const outline = outlineProject(options)
     if (outline === undefined) return false
     if (outline.services.includes(word)) return true
     // Included files may have further services.
-    const { source, services, inactiveServices } = requestedProject(environment, undefined, flags, lists)
+    const { source, services, inactiveServices } = requestedProject(environment, undefined, flags)
     if (source !== 'compose') return false
     if ([...services, ...inactiveServices].some(({ name }) => name === word)) return true
     err(`${word} is not a service of this folder's project, so it is taken for an image`)
@@ -75,30 +76,23 @@ function checkIsNoPath(argument: string): void {
 }
 
 /** Reads the project that the arguments name. */
-export function requestedSubject(
-  context: CliContext,
-  args: readonly string[],
-  flags: Flags,
-  lists: FlagLists,
-): Subject {
+export function requestedSubject(context: CliContext, args: readonly string[], flags: DeployFlags): Subject {
   const { environment } = context
   const [first = '.', ...rest] = args
-  const mayBeImage = !isPath(first) && rest.length === 0 && (flags['file'] === undefined || /[/:@]/.test(first))
-  if (mayBeImage && !isServiceHere(first, context, flags, lists)) {
+  const mayBeImage = !isPath(first) && rest.length === 0 && (flags.file === undefined || /[/:@]/.test(first))
+  if (mayBeImage && !isServiceHere(first, context, flags)) {
     checkIsNoPath(first)
-    return { project: requestedProject(environment, first, flags, lists), folder: '/' }
+    return { project: requestedProject(environment, first, flags), folder: '/' }
   }
   const [folder, services] = isPath(first) ? [first, rest] : ['.', args]
-  const project = requestedProject(environment, folder, flags, lists)
+  const project = requestedProject(environment, folder, flags)
   checkServices(project, services)
-  const isAmbiguous = mayBeImage && flags['env-file'] === undefined && flags['profile'] === undefined
+  const isAmbiguous = mayBeImage && flags.envFile === undefined && flags.profile === undefined
   return {
     project,
     folder: resolve(folder),
     services: services.length === 0 ? undefined : services,
-    asImage: isAmbiguous
-      ? imageProject(first, flags['project-name'] === undefined ? undefined : project.name)
-      : undefined,
+    asImage: isAmbiguous ? imageProject(first, flags.projectName === undefined ? undefined : project.name) : undefined,
   }
 }
 
@@ -134,15 +128,15 @@ export function originOf({ source, services, folder }: Project): ProjectOrigin {
 /** What the history notes of this deployment. */
 export function remarksOf(
   { project, folder, services = [] }: Subject,
-  lists: FlagLists,
+  flags: DeployFlags,
 ): Remarks & { readonly source: ProjectSource } {
   const inProject = (path: string): string => relative(project.folder, resolve(folder, path))
   const isCompose = project.source === 'compose'
-  const envFiles = (lists['env-file'] ?? []).map(inProject)
+  const envFiles = (flags.envFile ?? []).map(inProject)
   const settings = {
     files: isCompose ? project.files.map(inProject) : [],
     envFiles: isCompose && envFiles.join() === '.env' ? [] : envFiles,
-    variables: [...new Set((lists['env'] ?? []).map((given) => given.replace(/=.*/s, '')))].toSorted(),
+    variables: [...new Set((flags.env ?? []).map((given) => given.replace(/=.*/s, '')))].toSorted(),
   }
   return {
     description: ['deploy', ...services].join(' '),

@@ -7,9 +7,10 @@ import { lostAnnotations } from '../../deploy/rollout/annotations.ts'
 import { isVolume } from '../../deploy/rollout/kinds.ts'
 import { readDeployed, undeploy } from '../../deploy/rollout/undeploy.ts'
 import { confirmed } from '../confirming.ts'
-import type { CliContext, FlagLists, Flags } from '../verb.ts'
+import type { CliContext } from '../verb.ts'
 import { mayGoOn, originConcern } from './concerns.ts'
 import { withConnection } from './connection.ts'
+import type { UndeployFlags } from './flags.ts'
 import { requestedProject } from './request.ts'
 import { originOf } from './subject.ts'
 
@@ -17,14 +18,13 @@ import { originOf } from './subject.ts'
 export async function runUndeploy(
   context: CliContext,
   name: string | undefined,
-  flags: Flags,
-  lists: FlagLists,
+  flags: UndeployFlags,
 ): Promise<number> {
-  const project = name === undefined ? requestedProject(context.environment, undefined, flags, lists) : undefined
+  const project = name === undefined ? requestedProject(context.environment, undefined, flags) : undefined
   const namespace = namespaceOf(name ?? project?.name ?? '')
   return withConnection(context, flags, async (connection) => {
     const objects = await readDeployed(connection.client, namespace)
-    const doomed = flags['volumes'] === true ? objects.filter(isVolume).map(({ metadata }) => metadata.name) : []
+    const doomed = flags.volumes === true ? objects.filter(isVolume).map(({ metadata }) => metadata.name) : []
     connection.say(`taking ${namespace} out of ${connection.server}`)
     if (project !== undefined) {
       const { source } = await readRecord({ client: connection.client, namespace })

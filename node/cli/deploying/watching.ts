@@ -5,15 +5,16 @@ import { pods } from '../../client/resource-types.ts'
 import { findingText } from '../../deploy/compose/errors.ts'
 import { serviceLabel, type Workload } from '../../deploy/convert/types.ts'
 import type { DeployDeps } from '../../deploy/rollout/deploy.ts'
-import { type CliContext, type Flags, secondsFlag } from '../verb.ts'
+import { type CliContext, secondsFlag } from '../verb.ts'
 import { whyLines } from '../why/lines.ts'
 import type { Connection } from './connection.ts'
+import type { DeployFlags } from './flags.ts'
 
 const dayInSeconds = 86_400
 
 /** `--timeout`. */
-export const timeoutMsOf = (flags: Flags): number | undefined =>
-  flags['timeout'] === undefined ? undefined : secondsFlag(flags, 'timeout', 0, 1, dayInSeconds) * 1000
+export const timeoutMsOf = (flags: DeployFlags): number | undefined =>
+  flags.timeout === undefined ? undefined : secondsFlag(flags, 'timeout', 0, 1, dayInSeconds) * 1000
 
 /** The first Ctrl-C asks `work` to end in good order; the second ends the process, as usual. */
 export async function untilInterrupted<T>({ say }: Connection, work: (signal: AbortSignal) => Promise<T>): Promise<T> {

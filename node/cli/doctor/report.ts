@@ -8,9 +8,10 @@ import { messageOf } from '../../base/errors.ts'
 import { expecting } from '../../platform/failures.ts'
 import { runCommand } from '../../platform/processes.ts'
 import { badArgument } from '../errors.ts'
+import type { TargetFlags } from '../remote/flags.ts'
 import { daemonLogCommand } from '../running/daemon-log.ts'
 import { askDaemon, isRemote } from '../target.ts'
-import type { CliContext, Flags } from '../verb.ts'
+import type { CliContext } from '../verb.ts'
 import { outlineOf, redact, secretsIn } from './redact.ts'
 
 const logLines = 500
@@ -42,7 +43,7 @@ async function outputOf(
 }
 
 /** What only a command on a node can read. */
-async function readNode(context: CliContext, flags: Flags): Promise<object> {
+async function readNode(context: CliContext, flags: TargetFlags): Promise<object> {
   if (process.platform !== 'linux' || isRemote(context, flags))
     return { unavailable: "run the command on a node to include its daemon's log" }
   return {
@@ -57,12 +58,12 @@ async function readNode(context: CliContext, flags: Flags): Promise<object> {
 /** Writes the file that --report names, or one with the time in its name. Returns its name. */
 export async function writeReport(
   context: CliContext,
-  flags: Flags,
+  flags: TargetFlags,
+  named: string | true,
   examine: () => Promise<DoctorReport>,
 ): Promise<string> {
   const created = new Date().toISOString()
-  const named = flags['report']
-  const file = typeof named === 'string' ? named : `shoal-report-${created.replaceAll(/[-:]|\.\d+/g, '')}.json`
+  const file = named !== true ? named : `shoal-report-${created.replaceAll(/[-:]|\.\d+/g, '')}.json`
   const { version }: { readonly version: string } = JSON.parse(
     readFileSync(new URL('../../../package.json', import.meta.url), 'utf8'),
   )

@@ -5,6 +5,19 @@ import { type Flags, integerFlag } from '../verb.ts'
 import { goodLine } from './line-quality.ts'
 import type { LineChange } from './line.ts'
 
+/** The flags of `shoal machine`. */
+export const faultFlags = [
+  [
+    '--to <where>',
+    'move: into the network of that machine, into a new home with such a router (see `shoal up --help`), or to public',
+  ],
+  ['--mtu <bytes>', 'line: drop longer packets and fragments, without ICMP; 1500 ends that'],
+  ['--loss <percent>', 'line: lose packets, each way'],
+  ['--delay <ms>', 'line: delay packets, each way'],
+] as const
+/** Their values. */
+export type FaultFlags = Flags<typeof faultFlags>
+
 /** One fault, of the machine that is named beside it. */
 export type Fault =
   /**
@@ -22,16 +35,21 @@ const mtuLeastBytes = 576
 const delayMostMs = 5_000
 
 /** The action that each flag belongs to. */
-const flagActions = { to: 'move', mtu: 'line', loss: 'line', delay: 'line' }
+const flagActions = [
+  ['to', 'move'],
+  ['mtu', 'line'],
+  ['loss', 'line'],
+  ['delay', 'line'],
+] as const
 
-function lineChange(word: string | undefined, flags: Flags): LineChange {
+function lineChange(word: string | undefined, flags: FaultFlags): LineChange {
   if (word !== undefined && word !== 'up' && word !== 'down')
     throw badArgument.make({ argument: word, expected: 'down or up' })
   const change = {
     ...(word === undefined ? {} : { isUp: word === 'up' }),
-    ...(flags['mtu'] === undefined ? {} : { mtuBytes: integerFlag(flags, 'mtu', 0, mtuLeastBytes, goodLine.mtuBytes) }),
-    ...(flags['loss'] === undefined ? {} : { lossPercent: integerFlag(flags, 'loss', 0, 0, 100) }),
-    ...(flags['delay'] === undefined ? {} : { delayMs: integerFlag(flags, 'delay', 0, 0, delayMostMs) }),
+    ...(flags.mtu === undefined ? {} : { mtuBytes: integerFlag(flags, 'mtu', 0, mtuLeastBytes, goodLine.mtuBytes) }),
+    ...(flags.loss === undefined ? {} : { lossPercent: integerFlag(flags, 'loss', 0, 0, 100) }),
+    ...(flags.delay === undefined ? {} : { delayMs: integerFlag(flags, 'delay', 0, 0, delayMostMs) }),
   }
   if (Object.keys(change).length === 0)
     throw badArgument.make({ argument: 'line', expected: 'down, up, --mtu, --loss or --delay after the name' })
@@ -42,8 +60,8 @@ function lineChange(word: string | undefined, flags: Flags): LineChange {
  * The fault of `shoal machine ACTION NAME WORD`; undefined for other actions. Throws SHOAL_BAD_ARGUMENT for what does
  * not go with the action.
  */
-export function faultOf(action: string, word: string | undefined, flags: Flags): Fault | undefined {
-  for (const [flag, owner] of Object.entries(flagActions)) {
+export function faultOf(action: string, word: string | undefined, flags: FaultFlags): Fault | undefined {
+  for (const [flag, owner] of flagActions) {
     if (flags[flag] !== undefined && action !== owner)
       throw badArgument.make({ argument: `--${flag}`, expected: `it only with ${owner}` })
   }
@@ -54,6 +72,6 @@ export function faultOf(action: string, word: string | undefined, flags: Flags):
     return { kind: 'router', action: word }
   }
   if (word !== undefined) throw badArgument.make({ argument: word, expected: 'nothing after the name' })
-  if (action === 'move') return typeof flags['to'] === 'string' ? { kind: 'move', to: flags['to'] } : { kind: 'move' }
+  if (action === 'move') return flags.to !== undefined ? { kind: 'move', to: flags.to } : { kind: 'move' }
   return action === 'sleep' || action === 'wake' ? { kind: action } : undefined
 }

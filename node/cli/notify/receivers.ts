@@ -23,19 +23,13 @@ import {
 } from '../../notify/model/receivers.ts'
 import { certificatesIn } from '../acme/settings.ts'
 import { badArgument } from '../errors.ts'
+import type { ClientCall } from '../kube-client.ts'
 import { plainLine } from '../pod-words.ts'
 import { table } from '../table.ts'
-import { type CliContext, type FlagLists, type Flags, secondsFlag } from '../verb.ts'
+import { type JsonFlag, secondsFlag } from '../verb.ts'
 import { noSuchReceiver, receiverRefused } from './errors.ts'
+import type { NotifyAddFlags } from './flags.ts'
 import { fetchHistory, localTime } from './history.ts'
-
-/** One call of a verb. */
-export interface Call extends Pick<CliContext, 'out'> {
-  readonly client: Client
-  readonly args: readonly string[]
-  readonly flags: Flags
-  readonly lists: FlagLists
-}
 
 /** A longer silence would be forgotten. */
 const maxSilenceMs = 30 * 86_400_000
@@ -56,32 +50,40 @@ function refuse(reason: string): never {
   throw receiverRefused.make({ reason })
 }
 
-function settingsOf(url: string, { flags, lists }: Call, taken: readonly string[]): ReceiverSettings {
+function settingsOf(
+  url: string,
+  { flags }: ClientCall<readonly [string], NotifyAddFlags>,
+  taken: readonly string[],
+): ReceiverSettings {
   const parsed = URL.parse(url)
-  const hasInterval = flags['every'] !== undefined
+  const hasInterval = flags.every !== undefined
   const suggested = parsed === null ? 'webhook' : typeOf(parsed)
-  const type = String(flags['type'] ?? (hasInterval ? 'ping' : suggested))
+  const type = flags.type ?? (hasInterval ? 'ping' : suggested)
   if (hasInterval && type !== 'ping') refuse('--every is only for a ping')
-  const to = (lists['to'] ?? []).flatMap((list) => list.split(',')).map((address) => address.trim())
+  const to = (flags.to ?? []).flatMap((list) => list.split(',')).map((address) => address.trim())
   const user = unescape(parsed?.username ?? '')
   // Most providers accept only the account's own address as the sender.
   const usualSender = type === 'mail' && user.includes('@') ? user : to[0]
   const freeName = [type, ...taken.map((_, index) => `${type}-${index + 2}`)].find((name) => !taken.includes(name))
   return {
-    name: String(flags['name'] ?? freeName),
+    name: flags.name ?? freeName ?? type,
     type,
     url,
     to,
-    from: String(flags['from'] ?? usualSender ?? ''),
-    ca: certificatesIn(String(flags['ca'] ?? '')),
+    from: flags.from ?? usualSender ?? '',
+    ca: certificatesIn(flags.ca ?? ''),
     everySeconds: secondsFlag(flags, 'every', pingSeconds.usual, pingSeconds.min, pingSeconds.max),
   }
 }
 
 /** `shoal notify add`. */
-export async function add(call: Call): Promise<number> {
-  const { client, args, out } = call
-  const url = (args[0] === '-' ? savedText(await buffer(process.stdin)) : (args[0] ?? '')).trim()
+export async function add(call: ClientCall<readonly [string], NotifyAddFlags>): Promise<number> {
+  const {
+    client,
+    args,
+    context: { out },
+  } = call
+  const url = (args[0] === '-' ? savedText(await buffer(process.stdin)) : args[0]).trim()
   // This refuses users who are not administrators, and clusters that would send nothing.
   await fetchHistory(client)
   const existing = await readReceivers(client)
@@ -110,7 +112,7 @@ function statusOf(receiver: Receiver, delivery: Delivery | undefined): string {
 }
 
 /** `shoal notify list`. */
-export async function list({ client, flags, out }: Call): Promise<number> {
+export async function list({ client, flags, context: { out } }: ClientCall<readonly [], JsonFlag>): Promise<number> {
   const { deliveries } = await fetchHistory(client)
   const byReceiver = new Map(deliveries.map((delivery) => [delivery.receiver, delivery]))
   const rows = (await readReceivers(client)).map((receiver) => ({
@@ -121,14 +123,14 @@ export async function list({ client, flags, out }: Call): Promise<number> {
     status: statusOf(receiver, byReceiver.get(receiver.id)),
   }))
   const cells = rows.map((row) => Object.values(row).map((cell) => plainLine(cell ?? '-')))
-  if (flags['json'] === true) out(JSON.stringify(rows, null, 2))
+  if (flags.json === true) out(JSON.stringify(rows, null, 2))
   else if (rows.length === 0) out('The cluster has no receivers. Add one with `shoal notify add URL`.')
   else out(table([['NAME', 'TYPE', 'DESTINATION', 'EVERY', 'STATUS'], ...cells]).join('\n'))
   return 0
 }
 
 /** `shoal notify test`. */
-export async function test({ client, args, out }: Call): Promise<number> {
+export async function test({ client, args, context: { out } }: ClientCall<readonly [string?]>): Promise<number> {
   const tryOne = async ({ name }: Receiver): Promise<boolean> => {
     const answer = await client.transport.send({ method: 'POST', path: `${controlPrefix}/notify/test`, body: { name } })
     const sender = String(fieldOf(answer, 'sender'))
@@ -141,7 +143,11 @@ export async function test({ client, args, out }: Call): Promise<number> {
 }
 
 /** `shoal notify remove`. */
-export async function remove({ client, args: [wanted = ''], out }: Call): Promise<number> {
+export async function remove({
+  client,
+  args: [wanted],
+  context: { out },
+}: ClientCall<readonly [string]>): Promise<number> {
   await chosenReceivers(client, wanted)
   await client.resource(secrets).delete(receiverPrefix + wanted, receiverNamespace)
   out(`Removed the receiver ${wanted}.`)
@@ -149,7 +155,11 @@ export async function remove({ client, args: [wanted = ''], out }: Call): Promis
 }
 
 /** `shoal notify silence`. */
-export async function silence({ client, args: [duration = '', wanted], out }: Call): Promise<number> {
+export async function silence({
+  client,
+  args: [duration, wanted],
+  context: { out },
+}: ClientCall<readonly [string, string?]>): Promise<number> {
   const forMs = duration === 'off' ? 0 : durationMs(duration)
   if (forMs === undefined || forMs > maxSilenceMs)
     throw badArgument.make({

@@ -24,22 +24,15 @@ import {
   servingAddresses,
   statusData,
 } from '../../public-dns/model/status.ts'
-import { confirmed } from '../confirming.ts'
+import { confirmed, type YesFlag } from '../confirming.ts'
 import { badArgument } from '../errors.ts'
+import type { ClientCall } from '../kube-client.ts'
 import { poll, pollUntil } from '../polling.ts'
 import { table } from '../table.ts'
-import type { CliContext, FlagLists, Flags } from '../verb.ts'
+import type { JsonFlag } from '../verb.ts'
 import { dnsNotChanged, dnsNotSetUp } from './errors.ts'
-import { asDnsName, settingsFromFlags } from './flags.ts'
-
-/** One run of a command. */
-export interface Call {
-  readonly context: CliContext
-  readonly client: Client
-  readonly args: readonly string[]
-  readonly flags: Flags
-  readonly lists: FlagLists
-}
+import type { DnsSetupFlags } from './flags.ts'
+import { asDnsName, settingsFromFlags } from './settings.ts'
 
 const waiting = { everyMs: 200, timeoutMs: 90_000 }
 /** The tests of a domain take ten writes, and some providers need several seconds for each. */
@@ -113,10 +106,10 @@ async function change(client: Client, before: Secret | undefined, settings: DnsS
 }
 
 /** `shoal dns setup`. */
-export async function setup({ context, client, flags, lists }: Call): Promise<number> {
+export async function setup({ context, client, flags }: ClientCall<readonly [], DnsSetupFlags>): Promise<number> {
   const secret = await secretIn(client)
   const before = readDnsSettings(secret)
-  const settings = await settingsFromFlags(context, flags, lists, before)
+  const settings = await settingsFromFlags(context, flags, before)
   const mistake = settingsMistake(settings)
   if (mistake !== undefined) throw dnsNotChanged.make({ reason: mistake })
   if (![rfc2136, ...testedProviders].includes(settings.provider))
@@ -134,10 +127,10 @@ export async function setup({ context, client, flags, lists }: Call): Promise<nu
 }
 
 /** `shoal dns status`. */
-export async function status({ context, client, flags }: Call): Promise<number> {
+export async function status({ context, client, flags }: ClientCall<readonly [], JsonFlag>): Promise<number> {
   const { provider, domains, zones, ttlSeconds, allow, assignments } = readDnsSettings(await requiredSecret(client))
   const found = readDnsStatus(await configMapIn(client))
-  if (flags['json'] === true) {
+  if (flags.json === true) {
     const { nodes = [], hosts = [], problem, warnings } = found ?? {}
     const settings = { provider, domains, zones, ttlSeconds, allow, assignments: Object.fromEntries(assignments) }
     context.out(JSON.stringify({ settings, problem, warnings, nodes, hosts }, null, 2))
@@ -155,7 +148,11 @@ export async function status({ context, client, flags }: Call): Promise<number> 
 }
 
 /** `shoal dns assign`. */
-export async function assign({ context, client, args: [typed = '', namespace = ''] }: Call): Promise<number> {
+export async function assign({
+  context,
+  client,
+  args: [typed, namespace],
+}: ClientCall<readonly [string, string]>): Promise<number> {
   const secret = await requiredSecret(client)
   const settings = readDnsSettings(secret)
   const host = asDnsName(typed)
@@ -168,7 +165,7 @@ export async function assign({ context, client, args: [typed = '', namespace = '
 }
 
 /** `shoal dns unassign`. */
-export async function unassign({ context, client, args: [typed = ''] }: Call): Promise<number> {
+export async function unassign({ context, client, args: [typed] }: ClientCall<readonly [string]>): Promise<number> {
   const secret = await requiredSecret(client)
   const assignments = new Map(readDnsSettings(secret).assignments)
   if (!assignments.delete(asDnsName(typed))) throw badArgument.make({ argument: typed, expected: 'an assigned host' })
@@ -207,7 +204,7 @@ function markedForAdoption(found: DnsStatus, chosen: readonly HostEntry[]): DnsS
 }
 
 /** `shoal dns adopt`. */
-export async function adopt({ context, client, args, flags }: Call): Promise<number> {
+export async function adopt({ context, client, args, flags }: ClientCall<readonly string[], YesFlag>): Promise<number> {
   await requiredSecret(client)
   const { hosts = [], nodes = [] } = readDnsStatus(await configMapIn(client)) ?? {}
   const names = args.map(asDnsName)
@@ -237,7 +234,7 @@ export async function adopt({ context, client, args, flags }: Call): Promise<num
 }
 
 /** `shoal dns resume`. */
-export async function resume({ context, client, flags }: Call): Promise<number> {
+export async function resume({ context, client, flags }: ClientCall<readonly [], YesFlag>): Promise<number> {
   await requiredSecret(client)
   const alarm = readDnsStatus(await configMapIn(client))?.alarm
   if (alarm === undefined) {
@@ -259,7 +256,7 @@ export async function resume({ context, client, flags }: Call): Promise<number> 
 }
 
 /** `shoal dns remove`. */
-export async function remove({ context, client, flags }: Call): Promise<number> {
+export async function remove({ context, client, flags }: ClientCall<readonly [], YesFlag>): Promise<number> {
   await requiredSecret(client)
   context.out(
     'The records will stay, but no longer follow the nodes. Certificates that need DNS-01 will not be renewed.',

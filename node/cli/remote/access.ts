@@ -6,25 +6,26 @@ import { type KubeconfigAccess, readContext } from '../kubeconfig.ts'
 import { yardLayout } from '../machines/layout.ts'
 import { readYardConfig, yardRuns } from '../machines/yard-process.ts'
 import { ownKubeconfig } from '../merging.ts'
-import type { CliContext, Flags } from '../verb.ts'
+import type { CliContext } from '../verb.ts'
+import type { TargetFlags } from './flags.ts'
 
 /** The kubeconfigs to read; none where only the daemon of this machine is left to ask. */
-export function kubeconfigsOf({ environment, home }: CliContext, flags: Flags): readonly string[] {
-  if (typeof flags['kubeconfig'] === 'string') return [flags['kubeconfig']]
+export function kubeconfigsOf({ environment, home }: CliContext, flags: TargetFlags): readonly string[] {
+  if (flags.kubeconfig !== undefined) return [flags.kubeconfig]
   const own = ownKubeconfig(environment)
   const listed = (environment['KUBECONFIG'] ?? '').split(':').filter((path) => path !== '')
   // As kubectl does, it passes over listed files that are not there.
   const present = listed.filter((path) => existsSync(path))
   if (present.length > 0) return present
-  if (listed.length > 0 || flags['context'] !== undefined) return [own]
+  if (listed.length > 0 || flags.context !== undefined) return [own]
   const config = readYardConfig(home)
   if (config !== undefined && yardRuns(home)) return [yardLayout(config.home).kubeconfig]
   return existsSync(own) ? [own] : []
 }
 
 /** What --server replaces in a kubeconfig. Throws SHOAL_BAD_ARGUMENT. */
-export function serverOverride({ server }: Flags): { readonly server?: string } {
-  if (typeof server !== 'string') return {}
+export function serverOverride({ server }: TargetFlags): { readonly server?: string } {
+  if (server === undefined) return {}
   const url = URL.parse(server)
   if (url?.protocol === 'https:') return { server: url.origin }
   throw badArgument.make({
@@ -36,11 +37,11 @@ export function serverOverride({ server }: Flags): { readonly server?: string } 
 /** Reads these kubeconfigs as the flags say, and names their cluster if the command changes it. */
 export async function readAccess(
   context: CliContext,
-  flags: Flags,
+  flags: TargetFlags,
   files: readonly string[],
 ): Promise<KubeconfigAccess> {
   const override = serverOverride(flags)
-  const wanted = typeof flags['context'] === 'string' ? flags['context'] : undefined
+  const wanted = flags.context
   const found = await readContext(files, wanted)
   const access = { ...found.access, ...override }
   context.nameCluster?.(`${found.name} (${access.server})`)

@@ -2,7 +2,8 @@
 import { callersEnvironment, variableOf } from '../deploying/request.ts'
 import { badArgument } from '../errors.ts'
 import type { CommandStreams } from '../streams/remote-command.ts'
-import type { CliContext, FlagLists, Flags } from '../verb.ts'
+import type { CliContext } from '../verb.ts'
+import type { CommandFlags } from './flags.ts'
 
 /** Kubernetes cannot set the user of a command, or look one up by name, so a program of the image does. */
 const asUserScript = `user=$1; shift
@@ -33,16 +34,19 @@ export const asUser = (user: string): readonly string[] => shellCommand(asUserSc
 export const commandIn = (words: readonly string[]): readonly string[] => (words[0] === '--' ? words.slice(1) : words)
 
 /** The variables of `--env`. */
-export function givenVariables({ environment }: CliContext, lists: FlagLists): readonly (readonly [string, string])[] {
-  return (lists['env'] ?? []).map((given) => variableOf(given, callersEnvironment(environment)))
+export function givenVariables(
+  { environment }: CliContext,
+  flags: CommandFlags,
+): readonly (readonly [string, string])[] {
+  return (flags.env ?? []).map((given) => variableOf(given, callersEnvironment(environment)))
 }
 
 /** A terminal changes line ends, so the command gets one only if neither input nor output is redirected. */
-export function ownStreams(flags: Flags): CommandStreams {
+export function ownStreams(flags: CommandFlags): CommandStreams {
   const { stdin, stdout, stderr } = process
   const isTerminal = stdin.isTTY === true && stdout.isTTY === true
-  if (flags['t'] === true && !isTerminal)
+  if (flags.t === true && !isTerminal)
     throw badArgument.make({ argument: '-t', expected: 'a terminal as input and output' })
-  const tty = isTerminal && flags['tty'] !== false && flags['TTY'] !== false
-  return { stdin: flags['interactive'] === false ? undefined : stdin, stdout, stderr, tty }
+  const tty = isTerminal && flags.tty !== false && flags.TTY !== false
+  return { stdin: flags.interactive === false ? undefined : stdin, stdout, stderr, tty }
 }

@@ -13,10 +13,11 @@ import type { KubeconfigAccess } from '../kubeconfig.ts'
 import { plainLine } from '../pod-words.ts'
 import type { CommandStreams } from '../streams/remote-command.ts'
 import { execCommand } from '../streams/wrapper.ts'
-import type { CliContext, FlagLists, Flags } from '../verb.ts'
+import type { CliContext } from '../verb.ts'
 import { packFile, packFolder, unpackFile, unpackFolder } from './archives.ts'
 import { shellCommand } from './commands.ts'
 import { copyFailed } from './errors.ts'
+import type { CopyFlags } from './flags.ts'
 import { indexOf, podsOfService, withProject } from './project.ts'
 
 /** Of what a container prints beside the archive; the rest is dropped. */
@@ -42,7 +43,7 @@ interface Copy {
   readonly pod: Pod
   readonly source: string
   readonly destination: string
-  readonly flags: Flags
+  readonly flags: CopyFlags
 }
 
 /** The path that the copy gets. Pure. Throws SHOAL_CP_FAILED. */
@@ -111,7 +112,7 @@ async function* remoteArchive(copy: Copy, folder: string, name: string): AsyncGe
 
 async function download(copy: Copy): Promise<void> {
   const { context, destination, flags } = copy
-  const source = await inspectRemote(copy, copy.source, flags['follow-link'] === true)
+  const source = await inspectRemote(copy, copy.source, flags.followLink === true)
   const parent = posix.dirname(source.resolved)
   const name = posix.basename(source.resolved) || '.'
   if (destination === '-') return pipeline(remoteArchive(copy, parent, name), process.stdout, { end: false })
@@ -121,7 +122,7 @@ async function download(copy: Copy): Promise<void> {
     skipped++
     context.err(plainLine(`not copied: ${problem}`))
   }
-  const unpacking = { keepsOwners: flags['archive'] === true, onSkipped }
+  const unpacking = { keepsOwners: flags.archive === true, onSkipped }
   if (source.kind === 'file')
     return unpackFile(target, name, { ...unpacking, input: remoteArchive(copy, parent, name) })
   // An earlier copy may have put a link there.
@@ -137,11 +138,11 @@ async function download(copy: Copy): Promise<void> {
 async function upload(copy: Copy): Promise<void> {
   const { flags } = copy
   const unpack = async (stdin: Readable, folder: string, createsFolder = false): Promise<void> => {
-    const command = shellCommand(unpackScript, folder, flags['archive'] === true ? 'xf' : 'xof', String(createsFolder))
+    const command = shellCommand(unpackScript, folder, flags.archive === true ? 'xf' : 'xof', String(createsFolder))
     await inContainer(copy, command, { stdin }).finally(() => stdin.destroy())
   }
   if (copy.source === '-') return unpack(process.stdin, copy.destination)
-  const followsLink = flags['follow-link'] === true
+  const followsLink = flags.followLink === true
   const source = await inspectLocal(copy.source, followsLink)
   const destination = await inspectRemote(copy, copy.destination, true)
   const target = targetOf(source, { ...destination, path: destination.resolved })
@@ -162,9 +163,8 @@ function parseLocation(argument: string): { readonly service?: string; readonly 
 /** Answers the exit status. */
 export function runCopy(
   context: CliContext,
-  [first = '', second = '']: readonly string[],
-  flags: Flags,
-  lists: FlagLists,
+  [first, second]: readonly [string, string],
+  flags: CopyFlags,
 ): Promise<number> {
   const from = parseLocation(first)
   const to = parseLocation(second)
@@ -178,9 +178,9 @@ export function runCopy(
     throw badArgument.make({ argument: `${first} ${second}`, expected: 'one local path and one SERVICE:PATH' })
   const index = indexOf(flags)
   const isUpload = to.service !== undefined
-  return withProject(context, flags, lists, async (project) => {
+  return withProject(context, flags, async (project) => {
     const all = await podsOfService(project, service)
-    const running = all.filter((pod) => isRunning(pod) && (flags['all'] === true || !isOneOff(pod)))
+    const running = all.filter((pod) => isRunning(pod) && (flags.all === true || !isOneOff(pod)))
     const chosen = index === undefined && running.length > 0 ? running : [pickReplica(service, all, index)]
     if (first === '-' && chosen.length > 1)
       throw badArgument.make({ argument: '-', expected: '--index, since the input can be read only once' })

@@ -13,7 +13,8 @@ import { withLock } from '../../deploy/rollout/lock.ts'
 import type { Failure } from '../../deploy/rollout/rollout.ts'
 import { deployDeps, untilInterrupted } from '../deploying/watching.ts'
 import { badArgument } from '../errors.ts'
-import { type CliContext, type FlagLists, type Flags, secondsFlag } from '../verb.ts'
+import { type CliContext, secondsFlag } from '../verb.ts'
+import type { RestartFlags } from './flags.ts'
 import { maxReplicas, type ProjectConnection, withProject } from './project.ts'
 
 const maxTimeoutSeconds = 86_400
@@ -43,12 +44,12 @@ function changeOf(operation: Operation, args: readonly string[]): Change {
   return (session, options) => change(session, args, options)
 }
 
-function optionsOf(flags: Flags): LifecycleOptions {
+function optionsOf(flags: RestartFlags): LifecycleOptions {
   return {
-    graceSeconds: flags['timeout'] === undefined ? undefined : secondsFlag(flags, 'timeout', 0, 0, maxTimeoutSeconds),
-    timeoutMs: secondsFlag(flags, 'wait-timeout', 0, 0, maxTimeoutSeconds) * 1000 || undefined,
-    withDependents: flags['deps'] !== false,
-    isDryRun: flags['dry-run'] === true,
+    graceSeconds: flags.timeout === undefined ? undefined : secondsFlag(flags, 'timeout', 0, 0, maxTimeoutSeconds),
+    timeoutMs: secondsFlag(flags, 'waitTimeout', 0, 0, maxTimeoutSeconds) * 1000 || undefined,
+    withDependents: flags.deps !== false,
+    isDryRun: flags.dryRun === true,
   }
 }
 
@@ -82,12 +83,11 @@ export function runLifecycle(
   operation: Operation,
   context: CliContext,
   args: readonly string[],
-  flags: Flags,
-  lists: FlagLists,
+  flags: RestartFlags,
 ): Promise<number> {
   const change = changeOf(operation, args)
   const options = optionsOf(flags)
-  return withProject(context, flags, lists, async (project) => {
+  return withProject(context, flags, async (project) => {
     await applyChange(context, project, change, options)
     const note = notes[operation]
     if (note !== undefined && options.isDryRun !== true) context.err(note)

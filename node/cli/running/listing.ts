@@ -11,22 +11,23 @@ import { withConnection } from '../deploying/connection.ts'
 import { badArgument } from '../errors.ts'
 import { plainLine } from '../pod-words.ts'
 import { table } from '../table.ts'
-import type { CliContext, FlagLists, Flags } from '../verb.ts'
+import type { CliContext } from '../verb.ts'
 import { containerRows, containerStates } from './containers.ts'
+import type { LsFlags, PsFlags } from './flags.ts'
 import { withProject } from './project.ts'
 
 const projectColumns = ['Name', 'Status', 'Revision', 'Hosts', 'Source'] as const
 const containerColumns = ['Name', 'Service', 'Status', 'Restarts', 'Node', 'Ports', 'Image'] as const
 
-function wantsJson({ format = 'table' }: Flags): boolean {
+function wantsJson({ format = 'table' }: LsFlags): boolean {
   if (format !== 'table' && format !== 'json')
     throw badArgument.make({ argument: `--format ${format}`, expected: 'table or json; templates are not supported' })
   return format === 'json'
 }
 
 /** The values of `--filter KEY=VALUE`. */
-function filterValues(lists: FlagLists, key: string): readonly string[] {
-  return (lists['filter'] ?? []).map((filter) => {
+function filterValues(flags: LsFlags, key: string): readonly string[] {
+  return (flags.filter ?? []).map((filter) => {
     if (!filter.startsWith(`${key}=`))
       throw badArgument.make({ argument: `--filter ${filter}`, expected: `${key}=VALUE` })
     return filter.slice(key.length + 1)
@@ -71,9 +72,9 @@ async function projectRow(
 }
 
 /** Answers the exit status. */
-export function runLs(context: CliContext, flags: Flags, lists: FlagLists): Promise<number> {
+export function runLs(context: CliContext, flags: LsFlags): Promise<number> {
   const isJson = wantsJson(flags)
-  const parts = filterValues(lists, 'name')
+  const parts = filterValues(flags, 'name')
   return withConnection(context, flags, async ({ client, clock }) => {
     const { items } = await client.resource(namespaces).list({ labelSelector: `${managerLabel}=${manager}` })
     const rows = []
@@ -82,24 +83,24 @@ export function runLs(context: CliContext, flags: Flags, lists: FlagLists): Prom
       const project = projectOf(item)
       if (project === undefined || (parts.length > 0 && !parts.some((part) => namespace.includes(part)))) continue
       const row = await projectRow({ client, namespace, project }, clock.wallMs())
-      if (flags['all'] === true || row.Status !== 'removed') rows.push(row)
+      if (flags.all === true || row.Status !== 'removed') rows.push(row)
     }
     const lines = isJson ? [JSON.stringify(rows)] : tableOf(projectColumns, rows)
-    for (const line of flags['quiet'] === true ? rows.map(({ Name }) => Name) : lines) context.out(line)
+    for (const line of flags.quiet === true ? rows.map(({ Name }) => Name) : lines) context.out(line)
     return 0
   })
 }
 
 /** Answers the exit status. */
-export function runPs(context: CliContext, names: readonly string[], flags: Flags, lists: FlagLists): Promise<number> {
+export function runPs(context: CliContext, names: readonly string[], flags: PsFlags): Promise<number> {
   const isJson = wantsJson(flags)
-  const states = [...(lists['status'] ?? []), ...filterValues(lists, 'status')]
+  const states = [...(flags.status ?? []), ...filterValues(flags, 'status')]
   const unknown = states.find((state) => !containerStates.some((known) => known === state))
   if (unknown !== undefined)
     throw badArgument.make({ argument: `status ${unknown}`, expected: `one of ${containerStates.join(', ')}` })
-  return withProject(context, flags, lists, async (project) => {
+  return withProject(context, flags, async (project) => {
     const services = selectServices(project, await readServices(project), names)
-    const showsAll = flags['all'] === true || states.length > 0
+    const showsAll = flags.all === true || states.length > 0
     const pods = (await readPods(project)).filter((pod) => showsAll || !isPodTerminal(pod))
     const rows = containerRows(services, pods, project.clock.wallMs()).filter(
       ({ State }) => states.length === 0 || states.includes(State),
@@ -107,12 +108,12 @@ export function runPs(context: CliContext, names: readonly string[], flags: Flag
     // Scripts take a line for a sign that the service runs.
     const forScripts = rows.filter(({ Name }) => showsAll || Name !== '')
     const lines = (): Iterable<string> => {
-      if (flags['quiet'] === true) return rows.map(({ Name }) => Name).filter((name) => name !== '')
-      if (flags['services'] === true) return new Set(forScripts.map(({ Service }) => Service))
+      if (flags.quiet === true) return rows.map(({ Name }) => Name).filter((name) => name !== '')
+      if (flags.services === true) return new Set(forScripts.map(({ Service }) => Service))
       if (isJson) return forScripts.map((row) => JSON.stringify(row))
       return tableOf(
         containerColumns,
-        flags['trunc'] === false ? rows : rows.map((row) => ({ ...row, Image: shortImage(row.Image) })),
+        flags.trunc === false ? rows : rows.map((row) => ({ ...row, Image: shortImage(row.Image) })),
       )
     }
     for (const line of lines()) context.out(line)

@@ -17,9 +17,10 @@ import { badArgument } from '../errors.ts'
 import { pastTime } from '../past-time.ts'
 import { plainLine } from '../pod-words.ts'
 import { openBody } from '../streams/dial.ts'
-import { type CliContext, type FlagLists, type Flags, integerFlag } from '../verb.ts'
+import { type CliContext, integerFlag } from '../verb.ts'
+import type { LogsFlags } from './flags.ts'
 import { readHistory } from './log-history.ts'
-import { indexOf, type ProjectConnection, textFlag, withProject } from './project.ts'
+import { indexOf, type ProjectConnection, withProject } from './project.ts'
 
 const lookEveryMs = 1_000
 const colours = ['cyan', 'yellow', 'green', 'magenta', 'blue'] as const
@@ -62,10 +63,10 @@ interface Cursor {
   hasWarned?: boolean
 }
 
-function rangeOf(flags: Flags): Range {
-  const tail = flags['tail'] === undefined ? 'lines' : 'tail'
-  const [since, until] = ['since', 'until'].map((name) => {
-    const text = textFlag(flags, name)
+function rangeOf(flags: LogsFlags): Range {
+  const tail = flags.tail === undefined ? 'lines' : 'tail'
+  const [since, until] = (['since', 'until'] as const).map((name) => {
+    const text = flags[name]
     return text === undefined ? undefined : logTime(pastTime(text, Date.now(), name))
   })
   return { since, until, tail: (flags[tail] ?? 'all') === 'all' ? undefined : integerFlag(flags, tail, 0, 0, 1e9) }
@@ -109,20 +110,20 @@ async function* linesOf(
   yield* read(query)
 }
 
-function printer(flags: Flags, pods: readonly Pod[]): Reading['print'] {
+function printer(flags: LogsFlags, pods: readonly Pod[]): Reading['print'] {
   const prefixes = new Map<string, string>()
   const width = Math.max(0, ...pods.map(({ metadata }) => metadata.name?.length ?? 0))
   const prefixOf = (name: string): string => {
-    if (flags['log-prefix'] === false) return ''
+    if (flags.logPrefix === false) return ''
     const plain = `${name.padEnd(width)} | `
-    return flags['color'] === false ? plain : styleText(colours[prefixes.size % colours.length] ?? 'cyan', plain)
+    return flags.color === false ? plain : styleText(colours[prefixes.size % colours.length] ?? 'cyan', plain)
   }
   let drained: Promise<unknown> | undefined
   return async ({ pod, node, guest, time, text }) => {
     const name = guest === true ? `${pod} (guest ${node})` : pod
     const prefix = prefixes.get(name) ?? prefixOf(name)
     prefixes.set(name, prefix)
-    if (process.stdout.write(`${prefix}${flags['timestamps'] === true ? `${time} ` : ''}${text}\n`)) return
+    if (process.stdout.write(`${prefix}${flags.timestamps === true ? `${time} ` : ''}${text}\n`)) return
     drained ??= once(process.stdout, 'drain').finally(() => (drained = undefined))
     await drained
   }
@@ -246,17 +247,12 @@ async function wantedServices(
 }
 
 /** Answers the exit status. */
-export function runLogs(
-  context: CliContext,
-  names: readonly string[],
-  flags: Flags,
-  lists: FlagLists,
-): Promise<number> {
+export function runLogs(context: CliContext, names: readonly string[], flags: LogsFlags): Promise<number> {
   const range = rangeOf(flags)
   const index = indexOf(flags)
   if (index !== undefined && names.length !== 1)
     throw badArgument.make({ argument: '--index', expected: 'exactly one service' })
-  return withProject(context, flags, lists, async (project) => {
+  return withProject(context, flags, async (project) => {
     const warn = (message: string): void => context.err(plainLine(`warning: ${message}`))
     const findsRemoved = range.since !== undefined && index === undefined
     const services = await wantedServices(project, names, findsRemoved ? warn : undefined)
@@ -273,7 +269,7 @@ export function runLogs(
         `No container of ${service || project.project} has a log; see \`shoal ps --all\`, or add --since 12h for Pods that are gone.`,
       )
     const reading: Reading = { project, range, findPods, warn, print: printer(flags, pods), printedUntil: new Map() }
-    const follows = flags['follow'] === true && range.until === undefined
+    const follows = flags.follow === true && range.until === undefined
     if (range.since === undefined) return follows ? follow(reading, pods) : printOnce(reading, pods)
 
     const ofServices = names.length === 0 ? '' : `,${serviceLabel} in (${service})`

@@ -10,9 +10,10 @@ import type { KubeconfigAccess } from '../kubeconfig.ts'
 import { plainLine } from '../pod-words.ts'
 import { Channels } from '../streams/channels.ts'
 import { openSpdy } from '../streams/dial.ts'
-import type { CliContext, FlagLists, Flags } from '../verb.ts'
+import type { CliContext } from '../verb.ts'
 import { cannotListen } from './errors.ts'
-import { indexOf, textFlag, withProject } from './project.ts'
+import type { PortForwardFlags } from './flags.ts'
+import { indexOf, withProject } from './project.ts'
 
 const maxPort = 65_535
 
@@ -57,13 +58,12 @@ async function listen(server: Server, host: string, port: number): Promise<strin
 /** Runs until the process is interrupted. */
 export function runPortForward(
   context: CliContext,
-  [service = '', ...args]: readonly string[],
-  flags: Flags,
-  lists: FlagLists,
+  [service, ...args]: readonly [string, ...string[]],
+  flags: PortForwardFlags,
 ): Promise<number> {
   const ports = args.map(portsOf)
   const index = indexOf(flags)
-  return withProject(context, flags, lists, async (project) => {
+  return withProject(context, flags, async (project) => {
     const object = findService(project, await readServices(project), service)
     const connect = async (): Promise<Socket> =>
       dial(project.access, pickReplica(service, await readPods(project, [object]), index))
@@ -86,7 +86,7 @@ export function runPortForward(
         const server = createServer({ allowHalfOpen: true, noDelay: true }, (client) => void serve(client, remote))
         servers.push(server)
         context.out(
-          `Forwarding from ${await listen(server, textFlag(flags, 'address') || '127.0.0.1', local)} to ${service}:${remote}`,
+          `Forwarding from ${await listen(server, flags.address || '127.0.0.1', local)} to ${service}:${remote}`,
         )
       }
       await Promise.race(servers.map((server) => once(server, 'close')))

@@ -3,8 +3,10 @@ import { findService, pickReplica, type ProjectPlace, readPods, readServices } f
 import { deployedProject } from '../../deploy/rollout/undeploy.ts'
 import type { Pod } from '../../objects/generated/core-v1.ts'
 import { type Connection, withConnection } from '../deploying/connection.ts'
+import type { ProjectFlags } from '../deploying/flags.ts'
 import { projectNamespace } from '../deploying/project-name.ts'
-import { type CliContext, type FlagLists, type Flags, integerFlag } from '../verb.ts'
+import { type CliContext, integerFlag } from '../verb.ts'
+import type { IndexFlag } from './flags.ts'
 
 /** The highest number that `--index` and `shoal scale` take. */
 export const maxReplicas = 10_000
@@ -15,25 +17,19 @@ export type ProjectConnection = Connection & ProjectPlace
 /** Runs `use` with the project of `-p` or of this folder. Throws SHOAL_NOT_DEPLOYED. */
 export function withProject<T>(
   context: CliContext,
-  flags: Flags,
-  lists: FlagLists,
+  flags: ProjectFlags,
   use: (project: ProjectConnection) => Promise<T>,
 ): Promise<T> {
-  const namespace = projectNamespace(context, flags, lists)
+  const namespace = projectNamespace(context, flags)
   return withConnection(context, flags, async (connection) => {
     const project = await deployedProject(connection.client, namespace)
     return use({ ...connection, namespace, project })
   })
 }
 
-/** The value of a flag that takes one. */
-export function textFlag(flags: Flags, name: string): string | undefined {
-  const value = flags[name]
-  return typeof value === 'string' ? value : undefined
-}
-
 /** `--index`. As for Docker Compose, 0 means any replica. */
-export const indexOf = (flags: Flags): number | undefined => integerFlag(flags, 'index', 0, 0, maxReplicas) || undefined
+export const indexOf = (flags: IndexFlag): number | undefined =>
+  integerFlag(flags, 'index', 0, 0, maxReplicas) || undefined
 
 /** All Pods of a service. Throws SHOAL_NO_SUCH_SERVICE. */
 export async function podsOfService(project: ProjectPlace, service: string): Promise<readonly Pod[]> {
@@ -41,6 +37,6 @@ export async function podsOfService(project: ProjectPlace, service: string): Pro
 }
 
 /** The running replica that the flags mean. */
-export async function chosenReplica(project: ProjectPlace, service: string, flags: Flags): Promise<Pod> {
+export async function chosenReplica(project: ProjectPlace, service: string, flags: IndexFlag): Promise<Pod> {
   return pickReplica(service, await podsOfService(project, service), indexOf(flags))
 }

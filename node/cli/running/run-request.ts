@@ -4,10 +4,10 @@ import { parseEnvFile } from '../../deploy/compose/dotenv.ts'
 import { splitWords } from '../../deploy/compose/values.ts'
 import type { SecurityContext } from '../../objects/generated/core-v1.ts'
 import { callersEnvironment } from '../deploying/request.ts'
-import { badArgument, flagUnsupported } from '../errors.ts'
-import type { CliContext, FlagLists, Flags } from '../verb.ts'
+import { badArgument } from '../errors.ts'
+import type { CliContext } from '../verb.ts'
 import { commandIn, givenVariables } from './commands.ts'
-import { textFlag } from './project.ts'
+import type { RunFlags } from './flags.ts'
 
 const pullPolicies = new Map([
   ['always', 'Always'],
@@ -49,12 +49,12 @@ function entrypointOf(text: string | undefined, command: readonly string[]): rea
   })
 }
 
-function securityOf(flags: Flags, lists: FlagLists): Pick<RunRequest, 'security' | 'userName'> {
-  const [add, drop] = ['cap-add', 'cap-drop'].map((flag) =>
-    lists[flag]?.map((name) => name.toUpperCase().replace(/^CAP_/, '')),
+function securityOf(flags: RunFlags): Pick<RunRequest, 'security' | 'userName'> {
+  const [add, drop] = [flags.capAdd, flags.capDrop].map((names) =>
+    names?.map((name) => name.toUpperCase().replace(/^CAP_/, '')),
   )
   const capabilities = { add, drop }
-  const user = textFlag(flags, 'user')
+  const user = flags.user
   if (user === undefined) return { security: { capabilities }, userName: undefined }
   const [, uid, gid] = /^(\d+)(?::(\d+))?$/.exec(user.replaceAll(/\broot\b/g, '0')) ?? []
   const security = {
@@ -68,29 +68,22 @@ function securityOf(flags: Flags, lists: FlagLists): Pick<RunRequest, 'security'
 /** Throws SHOAL_BAD_ARGUMENT and SHOAL_FLAG_UNSUPPORTED. */
 export function runRequest(
   context: CliContext,
-  [service = '', ...words]: readonly string[],
-  flags: Flags,
-  lists: FlagLists,
+  [service, ...words]: readonly [string, ...string[]],
+  flags: RunFlags,
 ): RunRequest {
-  const port = lists['project-name']?.find((name) => name.includes(':'))
-  if (port !== undefined)
-    throw flagUnsupported.make({
-      flag: `-p ${port}`,
-      reason: '-p names the project, and a one-off container publishes no ports',
-    })
-  const pull = textFlag(flags, 'pull') ?? 'policy'
+  const pull = flags.pull ?? 'policy'
   if (!pullPolicies.has(pull))
     throw badArgument.make({ argument: `--pull ${pull}`, expected: 'always, missing or never' })
   const command = commandIn(words)
-  const fromFiles = (lists['env-from-file'] ?? []).flatMap((file) => [...variablesIn(context, file)])
-  const labels = (lists['label'] ?? []).map((label) => label.split('='))
+  const fromFiles = (flags.envFromFile ?? []).flatMap((file) => [...variablesIn(context, file)])
+  const labels = (flags.label ?? []).map((label) => label.split('='))
   return {
     service,
     command,
-    entrypoint: entrypointOf(textFlag(flags, 'entrypoint'), command),
-    variables: new Map([...fromFiles, ...givenVariables(context, lists)]),
+    entrypoint: entrypointOf(flags.entrypoint, command),
+    variables: new Map([...fromFiles, ...givenVariables(context, flags)]),
     annotations: Object.fromEntries(labels.map(([key = '', ...value]) => [key, value.join('=')])),
     imagePullPolicy: pullPolicies.get(pull),
-    ...securityOf(flags, lists),
+    ...securityOf(flags),
   }
 }

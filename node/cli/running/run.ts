@@ -43,11 +43,12 @@ import {
   type Wrapper,
   wrapperCommand,
 } from '../streams/wrapper.ts'
-import type { CliContext, FlagLists, Flags } from '../verb.ts'
+import type { CliContext } from '../verb.ts'
 import { asUser, ownStreams } from './commands.ts'
+import type { RunFlags } from './flags.ts'
 import { applyChange } from './lifecycle.ts'
 import { OneOffRun } from './one-off.ts'
-import { type ProjectConnection, textFlag, withProject } from './project.ts'
+import { type ProjectConnection, withProject } from './project.ts'
 import { type RunRequest, runRequest } from './run-request.ts'
 
 /** How long a container that has ended stays in `shoal ps --all`. */
@@ -59,7 +60,7 @@ type Program = Pick<Container, 'command' | 'args'>
 
 interface Plan {
   readonly request: RunRequest
-  readonly flags: Flags
+  readonly flags: RunFlags
   readonly object: WorkloadObject
   readonly program: Program
   readonly volumes: VolumeAccess
@@ -129,7 +130,7 @@ function jobOf(plan: Plan, wrapper: Wrapper | undefined): Job {
   ]
   const prefix = shells.length === 0 ? [] : [...shells.map(literal), ...restoringVariables(plan)]
   const stdin = wrapper !== undefined || streams?.stdin !== undefined
-  const name = textFlag(flags, 'name')
+  const name = flags.name
   return oneOffJob(object, {
     name: name === undefined ? `${serviceOf(object)}-run-${randomBytes(3).toString('hex')}` : objectName(name),
     container: {
@@ -138,7 +139,7 @@ function jobOf(plan: Plan, wrapper: Wrapper | undefined): Job {
       stdin,
       stdinOnce: stdin,
       tty: stdin && streams?.tty === true,
-      workingDir: textFlag(flags, 'workdir'),
+      workingDir: flags.workdir,
       imagePullPolicy: request.imagePullPolicy,
     },
     variables: [...request.variables.keys()],
@@ -146,7 +147,7 @@ function jobOf(plan: Plan, wrapper: Wrapper | undefined): Job {
     security: request.security,
     volumes,
     // This command must still find the Pod, to tell whether it started.
-    keptSeconds: flags['rm'] === true && streams === undefined ? 10 : keptSeconds,
+    keptSeconds: flags.rm === true && streams === undefined ? 10 : keptSeconds,
   })
 }
 
@@ -199,14 +200,14 @@ async function runOnce(
     const streams = { ...plan.streams, signal }
     if (wrapper === 'run') {
       const status = await attachToEnd(project.access, pod, streams)
-      isKept = plan.flags['rm'] !== true
+      isKept = plan.flags.rm !== true
       return status
     }
     if (wrapper === 'replaced') await attachThroughGate(project.access, pod, streams)
     else await joinLate(project, pod, streams)
     const end = await run.ended()
     if (end.reason === 'OOMKilled') context.err(`${run.name} ran out of memory.`)
-    isKept = plan.flags['rm'] !== true
+    isKept = plan.flags.rm !== true
     return end.exitCode
   } catch (error) {
     if (signal.aborted) return interruptedStatus
@@ -240,11 +241,11 @@ async function carryOut(
 }
 
 /** Answers the command's exit status. */
-export function runRun(context: CliContext, args: readonly string[], flags: Flags, lists: FlagLists): Promise<number> {
-  const request = runRequest(context, args, flags, lists)
+export function runRun(context: CliContext, args: readonly [string, ...string[]], flags: RunFlags): Promise<number> {
+  const request = runRequest(context, args, flags)
   const { service, userName } = request
-  const streams = flags['detach'] === true ? undefined : ownStreams(flags)
-  return withProject(context, flags, lists, async (project) => {
+  const streams = flags.detach === true ? undefined : ownStreams(flags)
+  return withProject(context, flags, async (project) => {
     const all = await readServices(project)
     const object = findService(project, all, service)
     const program = await programOf(project, object, request)
@@ -253,9 +254,9 @@ export function runRun(context: CliContext, args: readonly string[], flags: Flag
         flag: `--user ${userName}`,
         reason: "the image's entrypoint is unknown; give a number, or --entrypoint",
       })
-    const stopped = flags['deps'] === false ? [] : await stoppedDependencies(project, all, object)
+    const stopped = flags.deps === false ? [] : await stoppedDependencies(project, all, object)
     if (stopped.length > 0) await applyChange(context, project, (session) => startServices(session, stopped, {}))
-    const volumes = flags['share-volumes'] === true ? 'shared' : await volumeAccessOf(project, object, request)
+    const volumes = flags.shareVolumes === true ? 'shared' : await volumeAccessOf(project, object, request)
     if (volumes === 'read-only')
       context.err(
         `The volumes are read-only here, since ${service} is using them. To write, stop it first, or pass --share-volumes.`,

@@ -9,9 +9,10 @@ import { usualAuditPolicy } from '../../objects/team/usual-audit-policy.ts'
 import type { Connection } from '../deploying/connection.ts'
 import { badArgument } from '../errors.ts'
 import { pastTime } from '../past-time.ts'
-import { type CliContext, type Flags, integerFlag } from '../verb.ts'
+import { type CliContext, integerFlag } from '../verb.ts'
 import { auditHeading, auditLine } from './audit-lines.ts'
 import { noAuditPolicy } from './errors.ts'
+import type { AuditLogFlags, AuditSetupFlags } from './flags.ts'
 import { lastByTime, mergedByTime, PeerLog } from './peer-logs.ts'
 import { askNewPath, readSetting, removeSetting, textOfFile, writeSetting } from './settings.ts'
 
@@ -30,12 +31,12 @@ export async function setUpAudit(
   context: CliContext,
   connection: Connection,
   file: string | undefined,
-  flags: Flags,
+  flags: AuditSetupFlags,
 ): Promise<void> {
   const given = file === undefined ? undefined : textOfFile(file)
   await askPeers(connection)
   const present = await readSetting(connection.client, settingName)
-  const size = typeof flags['megabytes'] === 'string' ? flags['megabytes'] : present?.[sizeKey]
+  const size = flags.megabytes ?? present?.[sizeKey]
   await writeSetting(
     connection.client,
     settingName,
@@ -64,14 +65,14 @@ export async function switchAuditOff(context: CliContext, { client }: Connection
   )
 }
 
-function filterOf(flags: Flags, nowMs: number): AuditFilter {
+function filterOf(flags: AuditLogFlags, nowMs: number): AuditFilter {
   const values = auditFilterFields.flatMap((field) =>
-    typeof flags[field] === 'string' ? [[field, flags[field]] as const] : [],
+    flags[field] !== undefined ? [[field, flags[field]] as const] : [],
   )
-  const times = ['since', 'until'].flatMap((flag) =>
-    typeof flags[flag] === 'string' ? [[flag, String(pastTime(flags[flag], nowMs, flag))] as const] : [],
+  const times = (['since', 'until'] as const).flatMap((flag) =>
+    flags[flag] !== undefined ? [[flag, String(pastTime(flags[flag], nowMs, flag))] as const] : [],
   )
-  return { ...Object.fromEntries([...values, ...times]), ...(flags['failed'] === true ? { failed: 'true' } : {}) }
+  return { ...Object.fromEntries([...values, ...times]), ...(flags.failed === true ? { failed: 'true' } : {}) }
 }
 
 const formerText = (names: readonly string[]): string =>
@@ -113,13 +114,17 @@ async function follow(
 }
 
 /** Prints the events that the flags ask for; answers whether all peers have answered. */
-export async function showAuditLog(context: CliContext, connection: Connection, flags: Flags): Promise<boolean> {
-  if (flags['follow'] === true && flags['until'] !== undefined)
+export async function showAuditLog(
+  context: CliContext,
+  connection: Connection,
+  flags: AuditLogFlags,
+): Promise<boolean> {
+  if (flags.follow === true && flags.until !== undefined)
     throw badArgument.make({ argument: 'audit log', expected: 'either --follow or --until' })
   const nowMs = connection.clock.wallMs()
   const filter = filterOf(flags, nowMs)
   const tail =
-    flags['tail'] === undefined && filter.since !== undefined
+    flags.tail === undefined && filter.since !== undefined
       ? undefined
       : integerFlag(flags, 'tail', usualTail, 0, 100_000)
   const logOf = (name: string): PeerLog => new PeerLog(connection.transport, name, filter)
@@ -127,15 +132,15 @@ export async function showAuditLog(context: CliContext, connection: Connection, 
   const logs = stringsIn(keepers, 'peers').map(logOf)
   let printed = 0
   const print = (event: JsonObject): void => {
-    if (printed++ === 0 && flags['json'] !== true) context.out(auditHeading)
-    context.out(flags['json'] === true ? JSON.stringify(event) : auditLine(event))
+    if (printed++ === 0 && flags.json !== true) context.out(auditHeading)
+    context.out(flags.json === true ? JSON.stringify(event) : auditLine(event))
   }
   for await (const event of tail === undefined ? mergedByTime(logs) : await lastByTime(logs, tail, nowMs)) print(event)
   const missing = logs.filter(({ failure }) => failure !== undefined)
   for (const log of missing) context.err(missingText(log))
   const former = stringsIn(keepers, 'formerPeers')
   if (former.length > 0) context.err(formerText(former))
-  if (flags['follow'] === true) await follow(context, connection, logs, logOf, print)
+  if (flags.follow === true) await follow(context, connection, logs, logOf, print)
   if (printed === 0)
     context.err('No event matches. `shoal audit policy` shows whether requests are recorded, and which.')
   return missing.length === 0

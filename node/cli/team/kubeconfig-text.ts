@@ -6,6 +6,7 @@ import type { JsonObject } from '../../objects/json.ts'
 import { badArgument } from '../errors.ts'
 import type { KubeconfigAccess } from '../kubeconfig.ts'
 import type { CliContext, Flags } from '../verb.ts'
+import { addressFlag } from './flags.ts'
 
 /** Who the file is for. */
 export interface Person {
@@ -16,8 +17,12 @@ export interface Person {
 }
 
 /** The address for the file: `--address`, or that of the administrator. */
-export function addressFor({ err }: Pick<CliContext, 'err'>, access: KubeconfigAccess, { address }: Flags): string {
-  if (typeof address !== 'string') {
+export function addressFor(
+  { err }: Pick<CliContext, 'err'>,
+  access: KubeconfigAccess,
+  { address }: Flags<[typeof addressFlag]>,
+): string {
+  if (address === undefined) {
     const isLocal = /^(localhost|127\.[\d.]+|\[::1\])$/.test(URL.parse(access.server)?.hostname ?? '')
     if (isLocal)
       err(

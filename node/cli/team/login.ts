@@ -16,7 +16,8 @@ import { writeFileAtomic } from '../../platform/files/atomic-write.ts'
 import type { ProviderTokens } from '../../platform/openid/code-flow.ts'
 import { signInRefused } from '../../platform/openid/errors.ts'
 import { badArgument } from '../errors.ts'
-import { type CliContext, type Flags, integerFlag } from '../verb.ts'
+import { type CliContext, integerFlag } from '../verb.ts'
+import type { OidcTokenFlags } from './flags.ts'
 import { loginPorts } from './login-ports.ts'
 
 /** A token that ends sooner is not handed out: it would end on its way. */
@@ -45,19 +46,17 @@ function clusterIn(execInfo: Json): JsonObject {
   })
 }
 
-function loginOf(flags: Flags, execInfo: Json): Login {
-  const { issuer, 'client-id': clientId } = flags
-  if (typeof issuer !== 'string' || typeof clientId !== 'string')
+function loginOf(flags: OidcTokenFlags, execInfo: Json): Login {
+  const { issuer, clientId } = flags
+  if (issuer === undefined || clientId === undefined)
     throw badArgument.make({ argument: 'oidc token', expected: '--issuer and --client-id' })
   return {
     issuer,
     clientId,
-    ca: Buffer.from(String(flags['ca-data'] ?? ''), 'base64').toString(),
-    scopes: String(flags['scopes'] ?? '')
-      .split(/[\s,]+/)
-      .filter((scope) => scope !== ''),
-    ports: flags['port'] === undefined ? loginPorts : [integerFlag(flags, 'port', 0, 1, 65_535)],
-    cluster: flags['via-cluster'] === true ? clusterIn(execInfo) : undefined,
+    ca: Buffer.from(flags.caData ?? '', 'base64').toString(),
+    scopes: (flags.scopes ?? '').split(/[\s,]+/).filter((scope) => scope !== ''),
+    ports: flags.port === undefined ? loginPorts : [integerFlag(flags, 'port', 0, 1, 65_535)],
+    cluster: flags.viaCluster === true ? clusterIn(execInfo) : undefined,
   }
 }
 
@@ -137,7 +136,7 @@ async function tokensFor(context: CliContext, login: Login): Promise<ProviderTok
 }
 
 /** Prints an ExecCredential, in the version that the caller has named. */
-export async function printCredential(context: CliContext, flags: Flags): Promise<void> {
+export async function printCredential(context: CliContext, flags: OidcTokenFlags): Promise<void> {
   const execInfo = jsonOf(context.environment['KUBERNETES_EXEC_INFO'] ?? '')
   const { idToken, expiresMs } = await tokensFor(context, loginOf(flags, execInfo))
   const apiVersion = stringIn(execInfo, 'apiVersion') || 'client.authentication.k8s.io/v1'

@@ -9,20 +9,19 @@ import type { Connection } from '../deploying/connection.ts'
 import { badArgument } from '../errors.ts'
 import { mergeKubeconfig, ownKubeconfig } from '../merging.ts'
 import { table } from '../table.ts'
-import type { CliContext, Flags } from '../verb.ts'
+import { type CliContext, givenFlags, type JsonFlag } from '../verb.ts'
 import { readClientSecret, removeClientSecrets, writeClientSecret } from './client-secrets.ts'
 import { clusterTooOld, noProvider } from './errors.ts'
+import type { OidcKubeconfigFlags, OidcSetupFlags } from './flags.ts'
 import { addressFor, kubeconfigText } from './kubeconfig-text.ts'
 import { loginPorts } from './login-ports.ts'
 import { asJson, askNewPath, readSetting, removeSetting, textOfFile, writeSetting } from './settings.ts'
 
 const { name: settingName, file: fileKey, scopes: scopesKey } = authenticationSetting
-const providerFlags = ['issuer', 'client-id', 'ca', 'username-claim', 'groups-claim']
+const providerFlags = ['issuer', 'clientId', 'ca', 'usernameClaim', 'groupsClaim'] as const
 /** Keeps the provider's people and groups apart from all others, such as `system:masters`. */
 const prefix = 'oidc:'
 
-const flagText = (flags: Flags, name: string): string | undefined =>
-  typeof flags[name] === 'string' ? flags[name] : undefined
 const askProviders = ({ transport }: Connection): Promise<Json> =>
   askNewPath(transport, teamPaths.oidc, 'OpenID Connect')
 
@@ -58,26 +57,26 @@ function isSimple(text: string): boolean {
   )
 }
 
-function wantedConfiguration(file: string | undefined, flags: Flags, present: string | undefined): string {
+function wantedConfiguration(file: string | undefined, flags: OidcSetupFlags, present: string | undefined): string {
   const refuse = (expected: string): Error => badArgument.make({ argument: 'oidc setup', expected })
   const hasFlags = providerFlags.some((flag) => flags[flag] !== undefined)
   if (file !== undefined && hasFlags) throw refuse('either a file, or flags that describe the provider')
   if (file !== undefined) return textOfFile(file)
-  if (!hasFlags && present !== undefined && flags['scopes'] !== undefined) return present
-  const [url, clientId] = [flagText(flags, 'issuer'), flagText(flags, 'client-id')]
+  if (!hasFlags && present !== undefined && flags.scopes !== undefined) return present
+  const [url, clientId] = [flags.issuer, flags.clientId]
   if (url === undefined || clientId === undefined)
     throw refuse('--issuer and --client-id, or a file with an AuthenticationConfiguration')
   if (present !== undefined && !isSimple(present))
     throw refuse(
       'a file, since the cluster has rules that flags would drop. `shoal oidc config` prints the present one',
     )
-  const ca = certificatesIn(flagText(flags, 'ca') ?? '')
+  const ca = certificatesIn(flags.ca ?? '')
   return simpleConfiguration({
     url,
     clientId,
     ca,
-    usernameClaim: flagText(flags, 'username-claim') ?? 'email',
-    groupsClaim: flagText(flags, 'groups-claim') ?? 'groups',
+    usernameClaim: flags.usernameClaim ?? 'email',
+    groupsClaim: flags.groupsClaim ?? 'groups',
   })
 }
 
@@ -108,11 +107,10 @@ function statusText(status: Json, server: string): string {
 }
 
 /** The provider that `--issuer` names, or else the first. */
-function chosenProvider(status: Json, flags: Flags): JsonObject {
+function chosenProvider(status: Json, flags: OidcSetupFlags): JsonObject {
   const providers = objectsIn(status, 'providers')
   if (providers.length === 0) throw noProvider.make({})
-  const provider =
-    flags['issuer'] === undefined ? providers[0] : providers.find(({ issuer }) => issuer === flags['issuer'])
+  const provider = flags.issuer === undefined ? providers[0] : providers.find(({ issuer }) => issuer === flags.issuer)
   if (provider !== undefined) return provider
   throw badArgument.make({
     argument: '--issuer',
@@ -120,24 +118,26 @@ function chosenProvider(status: Json, flags: Flags): JsonObject {
   })
 }
 
-async function writeConfiguration({ client }: Connection, file: string | undefined, flags: Flags): Promise<void> {
+async function writeConfiguration(
+  { client }: Connection,
+  file: string | undefined,
+  flags: OidcSetupFlags,
+): Promise<void> {
   const present = await readSetting(client, settingName)
   const data = {
     [fileKey]: wantedConfiguration(file, flags, present?.[fileKey]),
-    [scopesKey]: flagText(flags, 'scopes') ?? present?.[scopesKey],
+    [scopesKey]: flags.scopes ?? present?.[scopesKey],
   }
   await writeSetting(client, settingName, data, file ?? 'the configuration')
 }
 
 /** Stores a client secret, after the configuration if the flags describe one. */
-async function setUpWithSecret(connection: Connection, secret: string, flags: Flags): Promise<void> {
-  const changesConfiguration = [...providerFlags, 'scopes'].some(
-    (flag) => flag !== 'issuer' && flags[flag] !== undefined,
-  )
+async function setUpWithSecret(connection: Connection, secret: string, flags: OidcSetupFlags): Promise<void> {
+  const changesConfiguration = givenFlags(flags, [...providerFlags, 'scopes']).some((flag) => flag !== '--issuer')
   if (changesConfiguration) await writeConfiguration(connection, undefined, flags)
   const status = await askProviders(connection)
   // A guess could send the secret to the wrong provider.
-  if (flags['issuer'] === undefined && objectsIn(status, 'providers').length > 1)
+  if (flags.issuer === undefined && objectsIn(status, 'providers').length > 1)
     throw badArgument.make({
       argument: '--client-secret-file',
       expected: '--issuer too, since there are several providers',
@@ -150,11 +150,11 @@ export async function setUpProviders(
   context: CliContext,
   connection: Connection,
   file: string | undefined,
-  flags: Flags,
+  flags: OidcSetupFlags,
 ): Promise<void> {
   const { server } = connection
   const before = await askProviders(connection)
-  const secretFile = flagText(flags, 'client-secret-file')
+  const secretFile = flags.clientSecretFile
   if (secretFile === undefined) {
     await writeConfiguration(connection, file, flags)
   } else {
@@ -174,9 +174,9 @@ export async function setUpProviders(
 }
 
 /** Prints how the providers stand; answers whether all can be used. */
-export async function showProviders(context: CliContext, connection: Connection, flags: Flags): Promise<boolean> {
+export async function showProviders(context: CliContext, connection: Connection, flags: JsonFlag): Promise<boolean> {
   const status = await askProviders(connection)
-  context.out(flags['json'] === true ? JSON.stringify(status, null, 2) : statusText(status, connection.server))
+  context.out(flags.json === true ? JSON.stringify(status, null, 2) : statusText(status, connection.server))
   return objectsIn(status, 'providers').every((one) => one['problem'] === undefined)
 }
 
@@ -238,17 +238,21 @@ function execOf(provider: JsonObject, chosenScopes: readonly string[], isKubelog
 }
 
 /** Prints, or merges, the kubeconfig with which everybody signs in as himself. */
-export async function teamKubeconfig(context: CliContext, connection: Connection, flags: Flags): Promise<void> {
+export async function teamKubeconfig(
+  context: CliContext,
+  connection: Connection,
+  flags: OidcKubeconfigFlags,
+): Promise<void> {
   const { access } = connection
   const status = await askProviders(connection)
   const provider = chosenProvider(status, flags)
-  const credentials = { exec: execOf(provider, stringsIn(status, 'chosenScopes'), flags['kubelogin'] === true) }
+  const credentials = { exec: execOf(provider, stringsIn(status, 'chosenScopes'), flags.kubelogin === true) }
   const text = kubeconfigText(access, addressFor(context, access, flags), {
     name: 'oidc',
     credentials,
-    namespace: flagText(flags, 'namespace'),
+    namespace: flags.namespace,
   })
-  if (flags['merge'] !== true) return context.out(text)
+  if (flags.merge !== true) return context.out(text)
   const file = ownKubeconfig(context.environment)
   context.out(`${await mergeKubeconfig(file, text)} is the current context of ${file}`)
 }

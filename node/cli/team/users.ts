@@ -12,8 +12,9 @@ import { kubeconfigGroup, kubeconfigMostSeconds, teamPaths } from '../../objects
 import type { Connection } from '../deploying/connection.ts'
 import { badArgument } from '../errors.ts'
 import { table } from '../table.ts'
-import type { CliContext, FlagLists, Flags } from '../verb.ts'
+import type { CliContext, JsonFlag } from '../verb.ts'
 import { noSuchKubeconfig } from './errors.ts'
+import type { UserAddFlags } from './flags.ts'
 import { addressFor, kubeconfigText } from './kubeconfig-text.ts'
 import { askJson, askNewPath } from './settings.ts'
 
@@ -92,8 +93,8 @@ async function bind(client: Client, id: string, user: string, { kind, role, name
   await client.resource(namespace === undefined ? clusterRoleBindings : roleBindings).create(binding)
 }
 
-function secondsOf(flags: Flags): number {
-  const text = String(flags['for'] ?? '30d')
+function secondsOf(flags: UserAddFlags): number {
+  const text = flags.for ?? '30d'
   const seconds = Math.floor((durationMs(text) ?? 0) / 1000)
   if (seconds < 1 || seconds > kubeconfigMostSeconds)
     throw badArgument.make({ argument: `--for ${text}`, expected: 'a time of at most a year, such as 8h, 30d or 12w' })
@@ -111,15 +112,14 @@ export async function addUser(
   context: CliContext,
   connection: Connection,
   user: string,
-  flags: Flags,
-  lists: FlagLists,
+  flags: UserAddFlags,
 ): Promise<void> {
   const { client, transport, access } = connection
-  const [role = '', ...moreRoles] = lists['role'] ?? []
+  const [role = '', ...moreRoles] = flags.role ?? []
   if (role === '' || moreRoles.length > 0)
     throw badArgument.make({ argument: 'user add', expected: 'one --role, such as view, edit, admin or cluster-admin' })
-  const places = [...new Set((lists['namespace'] ?? []).flatMap((names) => names.split(',')))]
-  const body = { user, groups: lists['group'] ?? [], seconds: secondsOf(flags) }
+  const places = [...new Set((flags.namespace ?? []).flatMap((names) => names.split(',')))]
+  const body = { user, groups: flags.group ?? [], seconds: secondsOf(flags) }
   const server = addressFor(context, access, flags)
   await tidyBindings(connection)
   const grants = await Promise.all(
@@ -146,7 +146,7 @@ export async function addUser(
 }
 
 /** Prints the kubeconfigs that count, with the roles that their bindings give now. */
-export async function listUsers(context: CliContext, connection: Connection, flags: Flags): Promise<void> {
+export async function listUsers(context: CliContext, connection: Connection, flags: JsonFlag): Promise<void> {
   const [kubeconfigs, bindings] = await Promise.all([listKubeconfigs(connection), listBindings(connection.client)])
   const people = kubeconfigs
     .map((one) => {
@@ -164,7 +164,7 @@ export async function listUsers(context: CliContext, connection: Connection, fla
       }
     })
     .toSorted((a, b) => a.user.localeCompare(b.user) || a.made.localeCompare(b.made))
-  if (flags['json'] === true) return context.out(JSON.stringify(people, null, 2))
+  if (flags.json === true) return context.out(JSON.stringify(people, null, 2))
   if (people.length === 0)
     return context.out('Nobody has a personal kubeconfig. `shoal user add NAME --role view` makes one.')
   const listed = (items: readonly string[]): string => [...new Set(items)].join(',') || '-'

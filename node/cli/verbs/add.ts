@@ -13,16 +13,7 @@ import { yardLayout } from '../machines/layout.ts'
 import { ownKubeconfig } from '../merging.ts'
 import { askHidden } from '../passphrase.ts'
 import { lineProgress } from '../progress.ts'
-import type { CliContext, Verb } from '../verb.ts'
-
-/** Flags of `shoal init` that are passed on to it, each with what its value is. */
-const initFlags = [
-  ['overlay', 'kind'],
-  ['pod-range', 'range'],
-  ['service-range', 'range'],
-  ['node-ports', 'range'],
-  ['tunnel-range', 'range'],
-] as const
+import { type CliContext, defineVerb, givenFlags } from '../verb.ts'
 
 /**
  * Asks for each host: a machine that is not trusted must not be sent the password of another unless the user says so.
@@ -77,7 +68,7 @@ async function inTemporaryFolder(work: (folder: string) => Promise<void>): Promi
 }
 
 /** `shoal add`. */
-export const addVerb: Verb = {
+export const addVerb = defineVerb({
   usage: 'add <hosts...>',
   summary: 'install Shoal on machines over ssh and join them to a cluster; without one, the first makes it',
   flags: [
@@ -95,28 +86,30 @@ export const addVerb: Verb = {
     ],
     ['--guest', 'as guests, machines that you do not trust: Pods, no state, no vote and no keys'],
     ['--no-kubeconfig', "leave kubectl's own file as it is"],
-    ...initFlags.map(([name, value]) => [`--${name} <${value}>`, 'for a new cluster, as for `shoal init`'] as const),
+    ['--overlay <kind>', 'for a new cluster, as for `shoal init`'],
+    ['--pod-range <range>', 'for a new cluster, as for `shoal init`'],
+    ['--service-range <range>', 'for a new cluster, as for `shoal init`'],
+    ['--node-ports <range>', 'for a new cluster, as for `shoal init`'],
+    ['--tunnel-range <range>', 'for a new cluster, as for `shoal init`'],
   ],
   examples: [
     'shoal add root@alpha.example.org pi@beta pi@gamma',
     'shoal add --via root@alpha.example.org --guest ssh://me@shop:2222',
   ],
   run: async (context, hosts, flags) => {
-    const [one, other] = ['new', 'via', 'context'].filter((name) => flags[name] !== undefined)
-    if (other !== undefined) throw badArgument.make({ argument: `--${one} --${other}`, expected: 'one of the two' })
-    const readsKubeconfig = flags['kubeconfig'] !== false || flags['context'] !== undefined
+    const [one, other] = givenFlags(flags, ['new', 'via', 'context'])
+    if (other !== undefined) throw badArgument.make({ argument: `${one} ${other}`, expected: 'one of the two' })
+    const readsKubeconfig = flags.kubeconfig !== false || flags.context !== undefined
+    const { overlay, podRange, serviceRange, nodePorts, tunnelRange } = flags
     const options = {
       hosts,
-      via: typeof flags['via'] === 'string' ? flags['via'] : undefined,
-      context: typeof flags['context'] === 'string' ? flags['context'] : undefined,
+      via: flags.via,
+      context: flags.context,
       knownFiles: readsKubeconfig ? knownFilesOf(context) : [],
-      ignoresLocal: flags['new'] === true,
-      asGuests: flags['guest'] === true,
-      initFlags: wordsOf(
-        flags,
-        initFlags.map(([name]) => name),
-      ),
-      kubeconfig: flags['kubeconfig'] === false ? undefined : ownKubeconfig(context.environment),
+      ignoresLocal: flags.new === true,
+      asGuests: flags.guest === true,
+      initFlags: wordsOf({ overlay, podRange, serviceRange, nodePorts, tunnelRange }),
+      kubeconfig: flags.kubeconfig === false ? undefined : ownKubeconfig(context.environment),
       project: join(dirname(context.main), '..'),
       node: context.node,
     }
@@ -129,4 +122,4 @@ export const addVerb: Verb = {
     await inTemporaryFolder((work) => add({ ...options, work }, deps))
     return 0
   },
-}
+})

@@ -14,10 +14,26 @@ import { badArgument, notReady, requestRefused } from '../errors.ts'
 import { askPassphrase, passphraseFlag, passphraseInFile } from '../passphrase.ts'
 import { poll } from '../polling.ts'
 import { scheduleNeedsPeers } from '../remote/errors.ts'
+import { targetFlags } from '../remote/flags.ts'
 import { sizeText } from '../sizes.ts'
-import { askDaemon, isRemote, targetFlags } from '../target.ts'
-import type { CliContext, Flags, Verb } from '../verb.ts'
+import { askDaemon, isRemote } from '../target.ts'
+import { type CliContext, defineVerb, type Flags } from '../verb.ts'
 import { backUpWithVolumes, checkHoldsVolumes, imagesText } from './backups/with-volumes.ts'
+
+const backupFlags = [
+  ['--every <time>', 'on a schedule, by the peers themselves: 30m, 6h, 1d; never ends that'],
+  ['--keep <n>', 'how many of the schedule are kept (default 30)'],
+  ['--on-peers', 'with --every, from outside the cluster: the folder is one that all full peers have mounted'],
+  ['--seal', 'seal it by a passphrase: then its Secrets open in another cluster, too'],
+  [
+    '--volumes',
+    'with all local-path volumes and built or loaded images, into a folder or bucket; always sealed, and needs a majority',
+  ],
+  ['--keys', 'with the keys by which the cluster signs and encrypts; always sealed'],
+  passphraseFlag,
+  ...targetFlags,
+] as const
+type BackupFlags = Flags<typeof backupFlags>
 
 /** Without a byte; a pipe may be read slowly. */
 const silenceMs = 600_000
@@ -29,9 +45,9 @@ const firstTimeoutMs = 300_000
 const pollMs = 500
 
 /** The passphrase if the file is to be sealed. */
-async function sealingOf(flags: Flags): Promise<string | undefined> {
+async function sealingOf(flags: BackupFlags): Promise<string | undefined> {
   const found = await passphraseInFile(flags)
-  return found ?? (['seal', 'keys', 'volumes'].some((name) => flags[name] === true) ? askPassphrase(true) : undefined)
+  return found ?? (flags.seal || flags.keys || flags.volumes ? askPassphrase(true) : undefined)
 }
 
 /** The bytes of a backup, with what they say of themselves in front, and counted as they pass. */
@@ -95,22 +111,21 @@ export function describeSaved(
 }
 
 /** Sets the schedule, and waits for its first backup. */
-async function schedule(context: CliContext, flags: Flags, target: string, interval: string): Promise<number> {
+async function schedule(context: CliContext, flags: BackupFlags, target: string, interval: string): Promise<number> {
   if (interval === 'never') {
     await askDaemon(context, flags, { method: 'DELETE', path: '/backup/schedule' })
     context.out('There are no backups on a schedule any more. Those that were made stay.')
     return 0
   }
   const every = compatibleEvery(interval)
-  const keep = keepIn(typeof flags['keep'] === 'string' ? flags['keep'] : undefined)
-  if (flags['keys'] === true)
+  const keep = keepIn(flags.keep)
+  if (flags.keys === true)
     throw badArgument.make({ argument: '--keys', expected: 'a backup without --every: keys belong in a drawer' })
   const place = await placeFields(context, target)
   const { to } = place
-  if (isRemote(context, flags) && !isBucket(to) && flags['on-peers'] !== true)
-    throw scheduleNeedsPeers.make({ folder: to })
+  if (isRemote(context, flags) && !isBucket(to) && flags.onPeers !== true) throw scheduleNeedsPeers.make({ folder: to })
   const passphrase = await sealingOf(flags)
-  const withVolumes = flags['volumes'] === true
+  const withVolumes = flags.volumes === true
   const fields = {
     ...place,
     every,
@@ -159,24 +174,12 @@ async function schedule(context: CliContext, flags: Flags, target: string, inter
   return 0
 }
 
-export const backupVerb: Verb = {
+export const backupVerb = defineVerb({
   usage: 'backup [target]',
   summary:
     'save all objects into a file, a folder or a bucket, or - for a pipe; any full peer can, without a majority too',
-  changes: (flags) => flags['every'] !== undefined || flags['volumes'] === true,
-  flags: [
-    ['--every <time>', 'on a schedule, by the peers themselves: 30m, 6h, 1d; never ends that'],
-    ['--keep <n>', 'how many of the schedule are kept (default 30)'],
-    ['--on-peers', 'with --every, from outside the cluster: the folder is one that all full peers have mounted'],
-    ['--seal', 'seal it by a passphrase: then its Secrets open in another cluster, too'],
-    [
-      '--volumes',
-      'with all local-path volumes and built or loaded images, into a folder or bucket; always sealed, and needs a majority',
-    ],
-    ['--keys', 'with the keys by which the cluster signs and encrypts; always sealed'],
-    passphraseFlag,
-    ...targetFlags,
-  ],
+  changes: (flags) => flags.every !== undefined || flags.volumes === true,
+  flags: backupFlags,
   examples: [
     'shoal backup',
     'shoal backup --seal home.backup',
@@ -184,14 +187,15 @@ export const backupVerb: Verb = {
     'shoal backup - | ssh nas "cat > home.backup"',
   ],
   run: async (context, [target = '.'], flags) => {
-    if (typeof flags['every'] === 'string') return schedule(context, flags, target, flags['every'])
-    if (flags['on-peers'] === true) throw badArgument.make({ argument: '--on-peers', expected: '--every with it' })
+    if (flags.every !== undefined) return schedule(context, flags, target, flags.every)
+    if (flags.onPeers === true) throw badArgument.make({ argument: '--on-peers', expected: '--every with it' })
     if (target === '-' && process.stdout.isTTY)
       throw badArgument.make({ argument: '-', expected: 'a pipe or a file behind it, not a terminal' })
-    if (flags['volumes'] === true) await checkHoldsVolumes(target)
+    if (flags.volumes === true) await checkHoldsVolumes(target)
     const passphrase = await sealingOf(flags)
-    if (flags['volumes'] === true) return backUpWithVolumes(context, flags, target, passphrase)
-    const body = passphrase === undefined ? {} : { passphrase, keys: flags['keys'] === true }
+    if (flags.volumes === true)
+      return backUpWithVolumes(context, flags, target, { passphrase, keys: flags.keys === true })
+    const body = passphrase === undefined ? {} : { passphrase, keys: flags.keys === true }
     const passing = await Passing.begin(
       await askDaemon<Readable>(context, flags, {
         method: 'POST',
@@ -208,4 +212,4 @@ export const backupVerb: Verb = {
       (target === '-' ? context.err : context.out)(line)
     return 0
   },
-}
+})

@@ -2,14 +2,14 @@
 import { join } from 'node:path'
 import { runScript, wordsOf } from '../child.ts'
 import { badArgument } from '../errors.ts'
-import type { Verb } from '../verb.ts'
+import { defineVerb } from '../verb.ts'
 
 const folder = join(import.meta.dirname, '../../../test/bench')
 
 /** What there is to measure; each is a file in test/bench. */
 const benches = ['api', 'backup', 'catchup', 'deploy', 'failover', 'heal', 'idle', 'ingress', 'kubernetes', 'mirrors', 'notify', 'pods', 'power-cuts', 'pressure', 'proxy', 'reads', 'scale', 'sim', 'size', 'soak', 'start', 'tunnel', 'uptime', 'volumes', 'writes', 'year'] as const
 
-export const benchVerb: Verb = {
+export const benchVerb = defineVerb({
   usage: 'bench <name>',
   summary: `measure against the promised bounds: ${benches.join(', ')}; exit status 1 when one is missed`,
   flags: [
@@ -25,9 +25,8 @@ export const benchVerb: Verb = {
     ['--home <folder>', 'measure the running cluster of this folder instead of a fresh one (api, heal, idle, pods, pressure, scale, start)'],
   ],
   examples: ['shoal bench start', 'shoal bench heal --json', 'shoal bench idle --quick --home /var/opt/shoal'],
-  run: (context, [name = ''], flags) => {
+  run: (context, [name], flags) => {
     if (!benches.some((known) => known === name)) throw badArgument.make({ argument: name, expected: `one of ${benches.join(', ')}` })
-    const words = wordsOf(flags, ['json', 'quick', 'home', 'machines', 'only', 'seed', 'steps', 'replay', 'minutes', 'snapshots'])
-    return runScript(context, join(folder, 'parts/supervisor.ts'), [join(folder, `${name}.ts`), ...words])
+    return runScript(context, join(folder, 'parts/supervisor.ts'), [join(folder, `${name}.ts`), ...wordsOf(flags)])
   },
-}
+})

@@ -10,19 +10,23 @@ import { readYardConfig, yardRuns } from '../machines/yard-process.ts'
 import { mergeKubeconfig, ownKubeconfig } from '../merging.ts'
 import { journalWords } from '../change-words.ts'
 import { lineProgress } from '../progress.ts'
+import { kubeconfigFlags, targetFlags, type TargetFlags } from '../remote/flags.ts'
 import { sizeText } from '../sizes.ts'
-import { askDaemon, findTarget, kubeconfigFlags, requireOwnMachine, socketFlags, targetFlags, withPrintedServer } from '../target.ts'
+import { askDaemon, findTarget, requireOwnMachine, withPrintedServer } from '../target.ts'
 import { table } from '../table.ts'
-import type { CliContext, Flags, Verb } from '../verb.ts'
+import { type CliContext, defineVerb, type Flags, jsonFlag } from '../verb.ts'
 import { backupTrialLine, complaintLines, volumeLines } from '../volume-words.ts'
 import { renewOwn, sayMadeAnew } from './keys.ts'
-import { leaveCluster } from './replacing/leaving.ts'
+import { leaveCluster, leaveFlags } from './replacing/leaving.ts'
 import { checkKeepsAccess, renewedKubeconfig } from './team/admin-kubeconfig.ts'
+
+const statusFlags = [jsonFlag, ['--watch', 'again every second'], ['--verbose', 'also all machines, paths and volumes of a large cluster, and which peers could be guests'], ...targetFlags] as const
+type StatusFlags = Flags<typeof statusFlags>
 
 /** Those of seven machines. */
 const pairsShown = 21
 
-async function readStatus(context: CliContext, flags: Flags): Promise<ClusterStatus> {
+async function readStatus(context: CliContext, flags: StatusFlags): Promise<ClusterStatus> {
   const status = await askDaemon<ClusterStatus>(context, flags, { path: '/status' })
   const isLocal = (await findTarget(context, flags)) === undefined
   const pids = await machinePids(context.home)
@@ -34,7 +38,7 @@ async function readStatus(context: CliContext, flags: Flags): Promise<ClusterSta
     return { ...rest, ...seen }
   })
   // In a large cluster that takes questions to some dozen machines, and tells of those alone.
-  const wantsPaths = peers.length <= fewMachines || flags['verbose'] === true
+  const wantsPaths = peers.length <= fewMachines || flags.verbose === true
   const paths = status.network?.tunnel === undefined || !wantsPaths ? {} : await askDaemon<Pick<ClusterStatus, 'paths'>>(context, flags, { path: '/paths' })
   return { ...status, peers, ...paths }
 }
@@ -93,38 +97,38 @@ function showGuests(status: ClusterStatus): readonly string[] {
   return ['', `could be guests, since enough others vote: ${names.join(', ')}`, 'a guest holds no Secrets but those of its own Pods: shoal peer trust NAME --revoke']
 }
 
-export const statusVerb: Verb = {
+export const statusVerb = defineVerb({
   usage: 'status',
   summary: 'peers, leader, voters, lag, the paths between machines, volumes and their copies, works and where they run',
-  flags: [['--json', 'as JSON'], ['--watch', 'again every second'], ['--verbose', 'also all machines, paths and volumes of a large cluster, and which peers could be guests'], ...targetFlags],
+  flags: statusFlags,
   examples: ['shoal status', 'shoal status --json'],
   run: async (context, _args, flags) => {
     for (;;) {
       const status = await readStatus(context, flags)
-      if (flags['json'] === true) context.out(JSON.stringify(status, null, 2))
-      else for (const line of [...show(status, flags['verbose'] === true), ...(flags['verbose'] === true ? showGuests(status) : [])]) context.out(line)
-      if (flags['watch'] !== true) return 0
+      if (flags.json === true) context.out(JSON.stringify(status, null, 2))
+      else for (const line of [...show(status, flags.verbose === true), ...(flags.verbose === true ? showGuests(status) : [])]) context.out(line)
+      if (flags.watch !== true) return 0
       await new Promise((resolve) => setTimeout(resolve, 1_000))
       context.out('')
     }
   },
-}
+})
 
 /** The machines of an ordinary user's `shoal up` have addresses that his own programs do not reach; the relay on loopback leads there. */
-function relayOf(context: CliContext, flags: Flags): string | undefined {
-  const config = typeof flags['data-dir'] === 'string' || !yardRuns(context.home) ? undefined : readYardConfig(context.home)
+function relayOf(context: CliContext, flags: TargetFlags): string | undefined {
+  const config = flags.dataDir !== undefined || !yardRuns(context.home) ? undefined : readYardConfig(context.home)
   return config?.rootless === true ? `https://127.0.0.1:${config.apiPort}` : undefined
 }
 
-async function adminKubeconfig(context: CliContext, flags: Flags): Promise<string> {
+async function adminKubeconfig(context: CliContext, flags: TargetFlags): Promise<string> {
   const target = withPrintedServer(context, flags)
   const access = await findTarget(context, target)
   if (access !== undefined) return renewedKubeconfig(context, target, access)
-  const server = typeof flags['server'] === 'string' ? flags['server'] : relayOf(context, flags)
+  const server = flags.server ?? relayOf(context, flags)
   return askDaemon<string>(context, target, { path: `/kubeconfig${server === undefined ? '' : `?server=${encodeURIComponent(server)}`}` })
 }
 
-export const kubeconfigVerb: Verb = {
+export const kubeconfigVerb = defineVerb({
   usage: 'kubeconfig',
   summary: 'print an admin kubeconfig, or put it where kubectl looks for it',
   flags: [
@@ -135,7 +139,7 @@ export const kubeconfigVerb: Verb = {
   examples: ['shoal kubeconfig --merge', 'shoal kubeconfig > shoal.kubeconfig'],
   run: async (context, _args, flags) => {
     const text = await adminKubeconfig(context, flags)
-    if (flags['merge'] !== true) {
+    if (flags.merge !== true) {
       context.out(text.trimEnd())
       return 0
     }
@@ -143,13 +147,13 @@ export const kubeconfigVerb: Verb = {
     context.out(`${await mergeKubeconfig(file, text)} is the current context of ${file}`)
     return 0
   },
-}
+})
 
-export const leaveVerb: Verb = {
+export const leaveVerb = defineVerb({
   usage: 'leave',
   summary: 'this peer moves its volumes and Pods to others, hands over and is removed from the cluster',
   changes: true,
-  flags: [['--force', 'at once: without moving its volumes or waiting for new Pods, and though it has images or copies that are nowhere else'], ...socketFlags],
+  flags: leaveFlags,
   examples: ['shoal leave'],
   run: async (context, _args, flags) => {
     requireOwnMachine(context, flags, 'leave', 'It takes that machine out; `shoal peer remove NAME` removes one that is gone for good')
@@ -157,17 +161,17 @@ export const leaveVerb: Verb = {
     context.out('this peer has left the cluster')
     return 0
   },
-}
+})
 
-export const peerRemoveVerb: Verb = {
+export const peerRemoveVerb = defineVerb({
   usage: 'peer remove <name>',
   summary: 'remove a peer that is gone for good, and replace the keys that are on its disk',
   changes: true,
   flags: [['--force', 'though it has the last copy of a volume, or is alive; then `shoal leave` there is the better way'], ['--keep-keys', 'nobody else can get at its disk: the keys stay as they are'], ...targetFlags],
   examples: ['shoal peer remove beta'],
-  run: async (context, [name = ''], flags) => {
+  run: async (context, [name], flags) => {
     await checkKeepsAccess(context, flags, name)
-    const query = new URLSearchParams({ ...(flags['force'] === true ? { force: 'true' } : {}), ...(flags['keep-keys'] === true ? { 'keep-keys': 'true' } : {}) })
+    const query = new URLSearchParams({ ...(flags.force === true ? { force: 'true' } : {}), ...(flags.keepKeys === true ? { 'keep-keys': 'true' } : {}) })
     // A daemon of an earlier version answers nothing.
     const path = `/peers/${encodeURIComponent(name)}${query.size === 0 ? '' : `?${query}`}`
     const view = await askDaemon<RemovalView | null | undefined>(context, flags, { method: 'DELETE', path })
@@ -177,21 +181,21 @@ export const peerRemoveVerb: Verb = {
     if (rotates) {
       context.out('The cluster replaces the keys that are on its disk.')
       await sayMadeAnew(context, flags)
-    } else if (flags['keep-keys'] !== true) context.out('If its disk may come into other hands, replace the keys that are on it: shoal keys rotate')
+    } else if (flags.keepKeys !== true) context.out('If its disk may come into other hands, replace the keys that are on it: shoal keys rotate')
     if (ended.length > 0) context.out(`Kubeconfigs that were made there open nothing any more (${[...new Set(ended)].join(', ')}). Make new ones: shoal kubeconfig`)
     if (rotates || ended.length > 0) await renewOwn(context, flags, lineProgress(context.out, () => performance.now()))
     return 0
   },
-}
+})
 
-export const peerTrustVerb: Verb = {
+export const peerTrustVerb = defineVerb({
   usage: 'peer trust <name>',
   summary: 'make a guest a full peer, or with --revoke a full peer a guest; its Pods run on',
   changes: true,
   flags: [['--revoke', 'make it a guest: state and keys are deleted from its disk'], ...targetFlags],
   examples: ['shoal peer trust beta', 'shoal peer trust beta --revoke && shoal keys rotate'],
-  run: async (context, [name = ''], flags) => {
-    const trusted = flags['revoke'] !== true
+  run: async (context, [name], flags) => {
+    const trusted = flags.revoke !== true
     if (!trusted) await checkKeepsAccess(context, flags, name)
     // A daemon of an earlier version answers nothing.
     const answer = await askDaemon<{ readonly follows?: true } | null | undefined>(context, flags, { method: 'PUT', path: `/peers/${encodeURIComponent(name)}`, body: { trusted } })
@@ -203,4 +207,4 @@ export const peerTrustVerb: Verb = {
     }
     return 0
   },
-}
+})

@@ -1,6 +1,6 @@
 // The verb that prints a script by which a shell completes the command: its words and flags as the verbs declare them.
 import { badArgument } from '../errors.ts'
-import type { Verb } from '../verb.ts'
+import { defineVerb, type Verb } from '../verb.ts'
 
 /**
  * What may follow each beginning of a command: `''` is the command alone, `token` the first word of three verbs. Pure.
@@ -46,14 +46,15 @@ complete -o default -F _shoal shoal`
 }
 
 /** Made from all verbs, of which it is one. */
-export const completionVerb = (verbs: () => readonly Verb[]): Verb => ({
-  usage: 'completion <shell>',
-  summary: 'print a script that completes this command in bash or zsh',
-  flags: [],
-  examples: ['source <(shoal completion bash)', "echo 'source <(shoal completion zsh)' >> ~/.zshrc"],
-  run: (context, [shell = '']) => {
-    if (shell !== 'bash' && shell !== 'zsh') throw badArgument.make({ argument: shell, expected: 'bash or zsh' })
-    context.out(completionScript(verbs(), shell))
-    return Promise.resolve(0)
-  },
-})
+export const completionVerb = (verbs: () => readonly Verb[]): Verb =>
+  defineVerb({
+    usage: 'completion <shell>',
+    summary: 'print a script that completes this command in bash or zsh',
+    flags: [],
+    examples: ['source <(shoal completion bash)', "echo 'source <(shoal completion zsh)' >> ~/.zshrc"],
+    run: (context, [shell]) => {
+      if (shell !== 'bash' && shell !== 'zsh') throw badArgument.make({ argument: shell, expected: 'bash or zsh' })
+      context.out(completionScript(verbs(), shell))
+      return Promise.resolve(0)
+    },
+  })

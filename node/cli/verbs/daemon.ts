@@ -11,7 +11,7 @@ import { runRelay } from '../machines/relay.ts'
 import type { YardConfig } from '../machines/layout.ts'
 import { Yard } from '../machines/yard.ts'
 import { serviceAnswers } from '../service.ts'
-import type { CliContext, FirstStep, Flags, Verb } from '../verb.ts'
+import { type CliContext, defineVerb, type FirstStep, type GivenOptions } from '../verb.ts'
 
 const memberTimeoutMs = 120_000
 
@@ -27,23 +27,24 @@ const afterInit = [
 ]
 
 /** Becomes a member: through the daemon that runs here (a service), or as the daemon itself. */
-async function become(context: CliContext, flags: Flags, first: Exclude<FirstStep, { readonly kind: 'wait' }>, words: readonly string[]): Promise<number> {
+async function become(context: CliContext, options: GivenOptions, first: Exclude<FirstStep, { readonly kind: 'wait' }>, words: readonly string[]): Promise<number> {
   const say = (): void => {
     for (const line of words) context.out(line)
   }
-  const socket = join(typeof flags['data-dir'] === 'string' ? flags['data-dir'] : daemonOptions.dataDirectory.default, 'shoal.sock')
+  const { [daemonOptions.dataDirectory.name]: directory, ...others } = options
+  const socket = join(directory ?? daemonOptions.dataDirectory.default, 'shoal.sock')
   const runs = (): Promise<boolean> => answers(socket)
-  if ((await runs()) || (flags['data-dir'] === undefined && (await serviceAnswers(socket, runs)))) {
-    const founding = first.kind === 'init' ? Object.entries(foundingFields).filter(([flag]) => flags[flag] !== undefined) : []
-    const given = Object.keys(flags).find((flag) => flag !== 'data-dir' && !founding.some(([own]) => own === flag))
-    const body = Object.fromEntries(founding.map(([flag, field]) => [field, flags[flag]]))
+  if ((await runs()) || (directory === undefined && (await serviceAnswers(socket, runs)))) {
+    const founding = first.kind === 'init' ? Object.entries(foundingFields).filter(([flag]) => options[flag] !== undefined) : []
+    const given = Object.keys(others).find((flag) => !founding.some(([own]) => own === flag))
+    const body = Object.fromEntries(founding.map(([flag, field]) => [field, options[flag]]))
     if (given !== undefined) throw badArgument.make({ argument: `--${given}`, expected: 'it at the daemon, which runs already (as a service: /etc/default/shoal, then `systemctl restart shoal`)' })
     if (first.kind === 'join') await joinThrough(socket, first.invitation, (why) => context.out(`waiting: ${why}`))
     else await controlRequest(socket, { method: 'POST', path: '/init', body, timeoutMs: memberTimeoutMs })
     say()
     return 0
   }
-  return context.runDaemon(flags, first, say)
+  return context.runDaemon(options, first, say)
 }
 
 /** Whether a daemon listens there. One that is short of processor time is slow to say so; without any the socket refuses at once. */
@@ -57,49 +58,49 @@ async function answers(socket: string): Promise<boolean> {
   }
 }
 
-export const initVerb: Verb = {
+export const initVerb = defineVerb({
   usage: 'init',
   summary: 'make a new cluster with this machine as its first peer; asks the daemon that runs here, or runs it',
   flags: [],
   takesOptions: true,
   examples: ['shoal init', 'shoal init --name alpha --address alpha.example.org', 'shoal init --overlay vxlan --pod-range 172.20.0.0/16'],
-  run: (context, _args, flags) => become(context, flags, { kind: 'init' }, afterInit),
-}
+  run: (context, _args, _flags, options) => become(context, options, { kind: 'init' }, afterInit),
+})
 
-export const joinVerb: Verb = {
+export const joinVerb = defineVerb({
   usage: 'join <invitation...>',
   summary: 'join a cluster by an invitation from `shoal token create`; asks the daemon that runs here, or runs it',
   flags: [],
   takesOptions: true,
   examples: ['shoal join shoal1.…', 'shoal join shoal1.… --name beta', 'shoal join - < mail.txt'],
-  run: async (context, parts, flags) => become(context, flags, { kind: 'join', invitation: await invitationOf(parts.join(' ')) }, ['This machine is a peer of the cluster. `shoal status` shows all of them.']),
-}
+  run: async (context, parts, _flags, options) => become(context, options, { kind: 'join', invitation: await invitationOf(parts.join(' ')) }, ['This machine is a peer of the cluster. `shoal status` shows all of them.']),
+})
 
 const forever = (): Promise<number> => new Promise(() => undefined)
 
-export const yardVerb: Verb = {
+export const yardVerb = defineVerb({
   usage: 'yard <config>',
   summary: 'the first process of the namespaces of `shoal up`',
   flags: [],
   examples: [],
   hidden: true,
-  run: async (_context, [file = '']) => {
+  run: async (_context, [file]) => {
     // Every request from the host to a peer goes through this process. Machines that it starts step back again.
     comeFirst()
     // What `up` wrote a moment ago.
     await new Yard(JSON.parse(readFileSync(file, 'utf8')) as YardConfig).start()
     return forever()
   },
-}
+})
 
-export const relayVerb: Verb = {
+export const relayVerb = defineVerb({
   usage: 'relay <home> <port>',
   summary: 'leads 127.0.0.1:port to the API of a peer that lives',
   flags: [],
   examples: [],
   hidden: true,
-  run: async (_context, [home = '', port = '0']) => {
+  run: async (_context, [home, port]) => {
     await runRelay(home, Number(port))
     return forever()
   },
-}
+})

@@ -9,8 +9,12 @@ import { transportOptionsOf } from '../kube-client.ts'
 import type { KubeconfigAccess } from '../kubeconfig.ts'
 import { readYardConfig, yardRuns } from '../machines/yard-process.ts'
 import { commandForbidden, noRemoteCommands } from '../remote/errors.ts'
-import { askDaemon, findTarget, kubeconfigFlags, withPrintedServer } from '../target.ts'
-import { secondsFlag, type CliContext, type Flags, type Verb } from '../verb.ts'
+import { kubeconfigFlags } from '../remote/flags.ts'
+import { askDaemon, findTarget, withPrintedServer } from '../target.ts'
+import { type CliContext, defineVerb, type Flags, secondsFlag } from '../verb.ts'
+
+const dashboardFlags = [['--ttl <seconds>', 'how long the session lasts (default 3600)'], ['--server <url>', 'the API\'s address as your browser reaches it (default: that of the kubeconfig, or this peer)'], ['--no-open', 'only print the address'], ...kubeconfigFlags] as const
+type DashboardFlags = Flags<typeof dashboardFlags>
 
 /** What the daemon answers when a token for the dashboard is asked for. */
 export interface DashboardToken {
@@ -23,15 +27,15 @@ export interface DashboardToken {
 /** Longest and default life of a token for the dashboard. */
 export const dashboardLife = { defaultSeconds: 3_600, leastSeconds: 600, mostSeconds: 43_200 } as const
 
-export function askToken(context: CliContext, flags: Flags): Promise<DashboardToken> {
+export function askToken(context: CliContext, flags: DashboardFlags): Promise<DashboardToken> {
   const ttlSeconds = secondsFlag(flags, 'ttl', dashboardLife.defaultSeconds, dashboardLife.leastSeconds, dashboardLife.mostSeconds)
   return askDaemon(context, flags, { method: 'POST', path: '/dashboard-token', body: { ttlSeconds } })
 }
 
 /** Machines of `shoal up` are reached through the relay on loopback; others as they say. */
-function addressOf(context: CliContext, flags: Flags, answered: string): string {
-  if (typeof flags['server'] === 'string') return flags['server'].replace(/\/+$/, '')
-  const config = typeof flags['data-dir'] === 'string' || !yardRuns(context.home) ? undefined : readYardConfig(context.home)
+function addressOf(context: CliContext, flags: DashboardFlags, answered: string): string {
+  if (flags.server !== undefined) return flags.server.replace(/\/+$/, '')
+  const config = flags.dataDir !== undefined || !yardRuns(context.home) ? undefined : readYardConfig(context.home)
   return config === undefined ? answered : `https://127.0.0.1:${config.apiPort}`
 }
 
@@ -41,17 +45,17 @@ interface Door {
   readonly expires: string
 }
 
-async function byDaemon(context: CliContext, flags: Flags, reachedAt: (answered: string) => string): Promise<Door> {
+async function byDaemon(context: CliContext, flags: DashboardFlags, reachedAt: (answered: string) => string): Promise<Door> {
   const { token, expires, address } = await askToken(context, flags)
   return { url: `${reachedAt(address)}/dashboard/#token=${token}`, expires }
 }
 
 /** By a person's credential for a code, so that it stays out of the browser; or by the token of a service account itself. */
-async function byKubeconfig(access: KubeconfigAccess, flags: Flags): Promise<Door> {
+async function byKubeconfig(access: KubeconfigAccess, flags: DashboardFlags): Promise<Door> {
   const ttlSeconds = secondsFlag(flags, 'ttl', dashboardLife.defaultSeconds, dashboardLife.leastSeconds, dashboardLife.mostSeconds)
-  const file = String(flags['kubeconfig'] ?? `for ${access.server}`)
+  const file = flags.kubeconfig ?? `for ${access.server}`
   const { server, certificate, key, token, renewedToken } = access
-  const address = typeof flags['server'] === 'string' ? flags['server'].replace(/\/+$/, '') : server
+  const address = flags.server !== undefined ? flags.server.replace(/\/+$/, '') : server
   const byToken = { url: `${address}/dashboard/#token=${token}`, expires: 'the end of its token' }
   if (token !== undefined && !token.startsWith('shoal.') && renewedToken === undefined) return byToken
   if (token === undefined && (certificate === undefined || key === undefined)) throw badKubeconfig.make({ file, reason: 'its user has neither a client certificate nor a token' })
@@ -69,9 +73,9 @@ async function byKubeconfig(access: KubeconfigAccess, flags: Flags): Promise<Doo
   }
 }
 
-async function doorOf(context: CliContext, flags: Flags): Promise<Door> {
-  const isNamed = typeof flags['kubeconfig'] === 'string'
-  const target = isNamed ? { ...flags, 'data-dir': undefined, peer: undefined } : withPrintedServer(context, flags)
+async function doorOf(context: CliContext, flags: DashboardFlags): Promise<Door> {
+  const isNamed = flags.kubeconfig !== undefined
+  const target = isNamed ? { ...flags, dataDir: undefined, peer: undefined } : withPrintedServer(context, flags)
   const access = await findTarget(context, target)
   if (access === undefined) return byDaemon(context, target, (answered) => addressOf(context, flags, answered))
   if (isNamed || access.certificate === undefined) return byKubeconfig(access, flags)
@@ -84,16 +88,16 @@ async function doorOf(context: CliContext, flags: Flags): Promise<Door> {
   }
 }
 
-export const dashboardVerb: Verb = {
+export const dashboardVerb = defineVerb({
   usage: 'dashboard',
   summary: 'print the address of the dashboard, already signed in, and open it',
-  flags: [['--ttl <seconds>', 'how long the session lasts (default 3600)'], ['--server <url>', 'the API\'s address as your browser reaches it (default: that of the kubeconfig, or this peer)'], ['--no-open', 'only print the address'], ...kubeconfigFlags],
+  flags: dashboardFlags,
   examples: ['shoal dashboard', 'shoal dashboard --server https://peer-2.example:6443 --no-open', 'shoal dashboard --kubeconfig ~/.kube/config'],
   run: async (context, _args, flags) => {
     const { url, expires } = await doorOf(context, flags)
     context.out(url)
     context.err(`the session is valid until ${expires}; the browser does not know the cluster's authority and asks once whether to go on`)
-    if (flags['open'] !== false) openInBrowser(context, url)
+    if (flags.open !== false) openInBrowser(context, url)
     return 0
   },
-}
+})

@@ -10,7 +10,7 @@ import { LocalCluster } from '../local-cluster.ts'
 import { wordsOfPods } from '../pod-words.ts'
 import { pollUntil } from '../polling.ts'
 import { lineProgress, type Progress } from '../progress.ts'
-import type { Verb } from '../verb.ts'
+import { defineVerb } from '../verb.ts'
 
 const stepTimeoutMs = 60_000
 const pollMs = 50
@@ -120,7 +120,7 @@ async function killMachine(cluster: LocalCluster, client: Client, port: number, 
   progress.step(`${victim} was switched on again, rejoined by itself and serves after ${seconds(backMs)}`)
 }
 
-export const demoVerb: Verb = {
+export const demoVerb = defineVerb({
   usage: 'demo',
   summary: 'the web example on the cluster of `shoal up`: reach it, kill a daemon and a machine, see it heal',
   flags: [['--home <folder>', 'where the cluster keeps its data']],
@@ -141,4 +141,4 @@ export const demoVerb: Verb = {
       await cluster.close()
     }
   },
-}
+})

@@ -3,63 +3,67 @@ import type { ChangesView } from '../../base/control.ts'
 import { durationMs } from '../../base/durations.ts'
 import { diffLines } from '../change-words.ts'
 import { pastTime } from '../past-time.ts'
-import { askDaemon, targetFlags } from '../target.ts'
-import type { CliContext, Flags, Verb } from '../verb.ts'
+import { targetFlags } from '../remote/flags.ts'
+import { askDaemon } from '../target.ts'
+import { type CliContext, defineVerb, type Flags, jsonFlag } from '../verb.ts'
+
+const usualSpan = '24h'
+
+const diffFlags = [
+  [
+    '--since <time>',
+    `how long ago (90m, 2d) or when (14:05, 2026-01-31); default ${usualSpan}, or everything about [what]`,
+  ],
+  ['-n, --namespace <name>', 'only in this namespace'],
+  ['--all', 'also what the cluster deleted by itself'],
+  jsonFlag,
+  ...targetFlags,
+] as const
+type DiffFlags = Flags<typeof diffFlags>
 
 /** The journal of a large cluster takes a while to read. */
 export const journalTimeoutMs = 120_000
 
 /** `deployment/web`, which people also write as `deployment web`. */
-export const whatOf = ([what, name]: readonly string[]): string | undefined =>
+export const whatOf = ([what, name]: readonly [string?, string?]): string | undefined =>
   name === undefined ? what : `${what}/${name}`
 
 /** What the flags say of the changes that are meant. */
 export function wishOf(
-  flags: Flags,
+  flags: DiffFlags,
   what: string | undefined,
   nowMs: number,
 ): { readonly what?: string; readonly namespace?: string; readonly sinceMs?: number } {
-  const [namespace, since] = [flags['namespace'], flags['since']]
+  const { namespace, since } = flags
   return {
     ...(what === undefined ? {} : { what }),
-    ...(typeof namespace === 'string' ? { namespace } : {}),
-    ...(typeof since === 'string' ? { sinceMs: pastTime(since, nowMs) } : {}),
+    ...(namespace !== undefined ? { namespace } : {}),
+    ...(since !== undefined ? { sinceMs: pastTime(since, nowMs) } : {}),
   }
 }
 
 /** For a span, what this machine's clock shows now: the daemon counts the span by the cluster's. */
-export const ownClock = ({ since }: Flags): { readonly clockMs?: number } =>
-  typeof since === 'string' && durationMs(since) !== undefined ? { clockMs: Date.now() } : {}
+export const ownClock = ({ since }: DiffFlags): { readonly clockMs?: number } =>
+  since !== undefined && durationMs(since) !== undefined ? { clockMs: Date.now() } : {}
 
-const usualSpan = '24h'
-
-export const diffVerb: Verb = {
+export const diffVerb = defineVerb({
   usage: 'diff [what] [name]',
   summary:
     'what was changed in the cluster, and by whom; with an object (KIND/NAME) or the number of a change, which fields',
-  flags: [
-    [
-      '--since <time>',
-      `how long ago (90m, 2d) or when (14:05, 2026-01-31); default ${usualSpan}, or everything about [what]`,
-    ],
-    ['-n, --namespace <name>', 'only in this namespace'],
-    ['--all', 'also what the cluster deleted by itself'],
-    ['--json', 'as JSON'],
-    ...targetFlags,
-  ],
+  flags: diffFlags,
   examples: ['shoal diff --since 1h', 'shoal diff deployment/web -n shop', 'shoal diff 48213'],
   run: async (context: CliContext, args, flags) => {
     const what = whatOf(args)
     const asked = what === undefined ? { since: usualSpan, ...flags } : flags
-    const body = { ...wishOf(asked, what, Date.now()), ...ownClock(asked), all: flags['all'] === true }
+    const body = { ...wishOf(asked, what, Date.now()), ...ownClock(asked), all: flags.all === true }
     const view = await askDaemon<ChangesView>(context, flags, {
       method: 'POST',
       path: '/changes',
       body,
       timeoutMs: journalTimeoutMs,
     })
-    for (const line of flags['json'] === true ? [JSON.stringify(view, null, 2)] : diffLines(view, what !== undefined))
+    for (const line of flags.json === true ? [JSON.stringify(view, null, 2)] : diffLines(view, what !== undefined))
       context.out(line)
     return 0
   },
-}
+})

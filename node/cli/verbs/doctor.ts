@@ -4,9 +4,10 @@ import { natWords, pathWords, roundTripWords } from '../../base/path-words.ts'
 import { podNetworkLines } from '../../why/network/check-words.ts'
 import { versionPhrases } from '../../programs/model/findings.ts'
 import { firstLines, pathCounts } from '../machine-words.ts'
-import { askDaemon, targetFlags } from '../target.ts'
+import { targetFlags } from '../remote/flags.ts'
+import { askDaemon } from '../target.ts'
 import { table } from '../table.ts'
-import type { Verb } from '../verb.ts'
+import { defineVerb, jsonFlag } from '../verb.ts'
 import { volumeLines } from '../volume-words.ts'
 import { availabilityLines } from '../why/availability-lines.ts'
 
@@ -56,23 +57,23 @@ function show(report: DoctorReport, isVerbose: boolean): readonly string[] {
   ]
 }
 
-export const doctorVerb: Verb = {
+export const doctorVerb = defineVerb({
   usage: 'doctor',
   summary: 'what is wrong between the peers: the Pod network, ports, NATs, clocks, keys, versions, packet sizes, copies of volumes, who sees whom, and single points of failure',
-  flags: [['--json', 'as JSON'], ['--report [file]', 'write a file for a bug report, without secrets (default: shoal-report-TIME.json)'], ['--verbose', 'all hosts and sites; in a large cluster all findings, and who of those that were asked sees whom'], ...targetFlags],
+  flags: [jsonFlag, ['--report [file]', 'write a file for a bug report, without secrets (default: shoal-report-TIME.json)'], ['--verbose', 'all hosts and sites; in a large cluster all findings, and who of those that were asked sees whom'], ...targetFlags],
   examples: ['shoal doctor', 'shoal doctor --report'],
   run: async (context, _args, flags) => {
     const examine = (): Promise<DoctorReport> => askDaemon(context, flags, { path: '/doctor', timeoutMs: examineTimeoutMs })
-    if (flags['report'] !== undefined) {
+    if (flags.report !== undefined) {
       const { writeReport } = await import('../doctor/report.ts')
-      context.out(`wrote ${await writeReport(context, flags, examine)}`)
+      context.out(`wrote ${await writeReport(context, flags, flags.report, examine)}`)
       context.out('Secrets are left out, but names and addresses are not. Read the file before you share it.')
       return 0
     }
     const report = await examine()
     const { findings, podNetwork, views, unasked, paths, volumes, availability, programs } = report
-    if (flags['json'] === true) context.out(JSON.stringify({ findings, podNetwork, views, unasked, paths, volumes, availability, programs }, null, 2))
-    else for (const line of show(report, flags['verbose'] === true)) context.out(line)
+    if (flags.json === true) context.out(JSON.stringify({ findings, podNetwork, views, unasked, paths, volumes, availability, programs }, null, 2))
+    else for (const line of show(report, flags.verbose === true)) context.out(line)
     return findings.some(({ level }) => level === 'broken') ? 1 : 0
   },
-}
+})

@@ -2,8 +2,9 @@
 import { Readable } from 'node:stream'
 import { openImageArchive } from '../machines/image-archive.ts'
 import { lineProgress, type Progress } from '../progress.ts'
-import { askDaemon, targetFlags } from '../target.ts'
-import type { Verb } from '../verb.ts'
+import { targetFlags } from '../remote/flags.ts'
+import { askDaemon } from '../target.ts'
+import { defineVerb } from '../verb.ts'
 
 /** Without a word. A large image takes long on slow disks, and a daemon that ends closes the connection. */
 const loadTimeoutMs = 3_600_000
@@ -22,13 +23,13 @@ function told(archive: Readable, progress: Progress): Readable {
   return Readable.from(counted(), { objectMode: false })
 }
 
-export const imageLoadVerb: Verb = {
+export const imageLoadVerb = defineVerb({
   usage: 'image load <archive>',
   summary: 'load an image onto every peer: an archive (docker save), packed or not, an OCI folder, or - for a pipe',
   changes: true,
   flags: targetFlags,
   examples: ['shoal image load nginx.tar.gz', 'docker save app:1 | shoal image load -'],
-  run: async (context, [archive = ''], flags) => {
+  run: async (context, [archive], flags) => {
     const openStream = async (): Promise<Readable> => {
       const opened = await openImageArchive(archive, () => process.stdin)
       return context.isWatched === true ? told(opened, lineProgress(context.err, () => performance.now())) : opened
@@ -41,4 +42,4 @@ export const imageLoadVerb: Verb = {
     for (const { peer, error } of failed) context.err(`${peer}: not loaded: ${error}`)
     return failed.length === 0 ? 0 : 1
   },
-}
+})

@@ -8,10 +8,11 @@ import { badArgument } from '../errors.ts'
 import { linkProgram } from '../installing/linking.ts'
 import { containerdConfig, installedFolders, machineFolders, runcWithoutGroups } from '../machines/containerd-config.ts'
 import { buildImage, pauseRecipe } from '../machines/images.ts'
-import { askSocket, socketFlags } from '../target.ts'
-import type { Verb } from '../verb.ts'
+import { socketFlags } from '../remote/flags.ts'
+import { askSocket } from '../target.ts'
+import { defineVerb } from '../verb.ts'
 
-export const stateVerb: Verb = {
+export const stateVerb = defineVerb({
   usage: 'state',
   summary: 'print how the running daemon stands: fresh, joining, member or left',
   flags: socketFlags,
@@ -21,49 +22,49 @@ export const stateVerb: Verb = {
     context.out((await askSocket<DaemonState>(context, flags, { path: '/state' })).state)
     return 0
   },
-}
+})
 
-export const runtimeConfigVerb: Verb = {
+export const runtimeConfigVerb = defineVerb({
   usage: 'runtime-config',
   summary: "print a configuration for the peer's own containerd",
   flags: [['--rootless', 'without cgroups'], ['--direct', 'print its NO_PROXY instead']],
   examples: [],
   hidden: true,
   run: (context, _args, flags) => {
-    if (flags['direct'] === true) context.out(directIn(context.environment).join(','))
-    else context.out(containerdConfig({ cniPlugins: '/usr/lib/cni', runc: flags['rootless'] === true ? runcWithoutGroups(context.main) : undefined }))
+    if (flags.direct === true) context.out(directIn(context.environment).join(','))
+    else context.out(containerdConfig({ cniPlugins: '/usr/lib/cni', runc: flags.rootless === true ? runcWithoutGroups(context.main) : undefined }))
     return Promise.resolve(0)
   },
-}
+})
 
-export const runtimeRepairVerb: Verb = {
+export const runtimeRepairVerb = defineVerb({
   usage: 'runtime-repair <root>',
   summary: "check and repair the files of the node's own containerd before it starts",
   flags: [],
   examples: [],
   hidden: true,
-  run: async (context, [root = '']) => {
+  run: async (context, [root]) => {
     const folders = [installedFolders, machineFolders].find((known) => known.root === root)
     if (folders === undefined) throw badArgument.make({ argument: root, expected: "the root folder of Shoal's own containerd" })
     const { repairContainerd } = await import('../../containerd/repair.ts')
     await repairContainerd(folders, machineLife(), (line) => context.err(`shoal: ${line}`))
     return 0
   },
-}
+})
 
-export const pauseImageVerb: Verb = {
+export const pauseImageVerb = defineVerb({
   usage: 'pause-image <archive>',
   summary: "make the image of Pods' sandboxes as a docker archive",
   flags: [['--packages <folder>', 'where Debian packages are kept (default: a folder beside the archive)']],
   examples: [],
   hidden: true,
-  run: async (_context, [archive = ''], flags) => {
-    await buildImage(pauseRecipe, archive, typeof flags['packages'] === 'string' ? flags['packages'] : join(dirname(archive), 'packages'))
+  run: async (_context, [archive], flags) => {
+    await buildImage(pauseRecipe, archive, flags.packages ?? join(dirname(archive), 'packages'))
     return 0
   },
-}
+})
 
-export const linkVerb: Verb = {
+export const linkVerb = defineVerb({
   usage: 'link',
   summary: 'link the sources into few files, which load faster; from then on they run, until a source changes',
   flags: [],
@@ -73,4 +74,4 @@ export const linkVerb: Verb = {
     await linkProgram(join(dirname(context.main), '..'))
     return 0
   },
-}
+})

@@ -8,7 +8,7 @@ import { makeDebianPackage } from '../installing/debian-package.ts'
 import { install, installByDpkg, restartRuntime, takeSurroundings } from '../installing/install.ts'
 import { takeAuthorities, takeProxy } from '../installing/proxy.ts'
 import { lineProgress } from '../progress.ts'
-import type { CliContext, Flags, Verb } from '../verb.ts'
+import { type CliContext, defineVerb } from '../verb.ts'
 
 const projectOf = (context: CliContext): string => join(dirname(context.main), '..')
 
@@ -16,15 +16,13 @@ const pluginFolders = ['/usr/lib/cni', '/opt/cni/bin'] as const
 
 const caFlag = ['--ca <file>', "your company's certificate authority, if the machine does not trust it yet"] as const
 
-const caOf = (flags: Flags): string | undefined => (typeof flags['ca'] === 'string' ? flags['ca'] : undefined)
 
-function rootOf(flags: Flags, verb: string): string {
-  const root = typeof flags['root'] === 'string' ? flags['root'] : '/'
+function rootOf(verb: string, root = '/'): string {
   if (root === '/' && process.getuid?.() !== 0) throw badArgument.make({ argument: verb, expected: 'root, or another folder with --root' })
   return root
 }
 
-export const installVerb: Verb = {
+export const installVerb = defineVerb({
   usage: 'install',
   summary: 'put Shoal on this machine: /opt/shoal, the command, a container runtime of its own, and systemd units (as root)',
   flags: [
@@ -34,13 +32,13 @@ export const installVerb: Verb = {
   ],
   examples: ['./shoal install', './shoal install --root /mnt/image'],
   run: async (context, _args, flags) => {
-    const root = rootOf(flags, 'install')
+    const root = rootOf('install', flags.root)
     const progress = lineProgress(context.out, () => performance.now())
     const cniPlugins = pluginFolders.find((folder) => existsSync(join(folder, 'bridge'))) ?? pluginFolders[0]
     const options = { project: projectOf(context), node: context.node, root, cniPlugins }
     // An image is for other machines than this shell's.
-    takeSurroundings({ root, environment: root === '/' ? context.environment : {}, ca: caOf(flags) }, progress)
-    if (flags['deb'] === true) {
+    takeSurroundings({ root, environment: root === '/' ? context.environment : {}, ca: flags.ca }, progress)
+    if (flags.deb === true) {
       await installByDpkg(options, progress)
       return 0
     }
@@ -50,24 +48,24 @@ export const installVerb: Verb = {
     for (const line of ['', ...(started || root !== '/' ? [] : byHand), ...next]) context.out(line)
     return 0
   },
-}
+})
 
-export const useProxyVerb: Verb = {
+export const useProxyVerb = defineVerb({
   usage: 'use-proxy',
   summary: "have this machine use the shell's HTTP_PROXY, HTTPS_PROXY, NO_PROXY and certificate authorities, as `install` does (as root)",
   flags: [caFlag, ['--root <folder>', 'for the image of a machine below this folder']],
   examples: ['HTTPS_PROXY=http://proxy.example:3128 shoal use-proxy', 'shoal use-proxy --ca company.pem', 'HTTPS_PROXY= HTTP_PROXY= shoal use-proxy'],
   run: async (context, _args, flags) => {
-    const sources = { root: rootOf(flags, 'use-proxy'), environment: context.environment, asksMachine: true, ca: caOf(flags) }
+    const sources = { root: rootOf('use-proxy', flags.root), environment: context.environment, asksMachine: true, ca: flags.ca }
     const notes = [...takeProxy(sources), ...takeAuthorities(sources)]
     if (notes.length > 0 && sources.root === '/') await restartRuntime()
     for (const note of notes) context.out(note)
     if (notes.length === 0) context.out('nothing changes: neither the shell nor /etc/environment names a proxy or a new authority')
     return 0
   },
-}
+})
 
-export const bundleVerb: Verb = {
+export const bundleVerb = defineVerb({
   usage: 'bundle <archive>',
   summary: 'write an archive that installs Shoal on machines without a network: unpack it there, then `shoal/shoal install`',
   flags: [
@@ -75,10 +73,10 @@ export const bundleVerb: Verb = {
     ['--deb', 'a Debian package instead, for `apt install ./shoal.deb`; apt brings what it needs'],
   ],
   examples: ['./shoal bundle shoal.tar.gz', './shoal bundle --deb shoal.deb'],
-  run: async (context, [archive = ''], flags) => {
+  run: async (context, [archive], flags) => {
     const progress = lineProgress(context.out, () => performance.now())
-    if (flags['deb'] === true) await makeDebianPackage({ project: projectOf(context), node: context.node, archive, now: new Date() }, progress)
-    else await makeBundle({ project: projectOf(context), node: context.node, archive, packages: flags['packages'] === false ? [] : peerPackages }, progress)
+    if (flags.deb === true) await makeDebianPackage({ project: projectOf(context), node: context.node, archive, now: new Date() }, progress)
+    else await makeBundle({ project: projectOf(context), node: context.node, archive, packages: flags.packages === false ? [] : peerPackages }, progress)
     return 0
   },
-}
+})

@@ -1,14 +1,15 @@
 // The verb that replaces the cluster's keys while everything runs, after a machine that could open them came into other
 // hands.
 import type { InvitationSummary, RotationView } from '../../base/control.ts'
-import { confirmed } from '../confirming.ts'
+import { confirmed, yesFlag } from '../confirming.ts'
 import { notReady } from '../errors.ts'
 import { writeOwnKubeconfig } from '../machines/own-kubeconfig.ts'
 import { readYardConfig, yardRuns } from '../machines/yard-process.ts'
 import { poll } from '../polling.ts'
 import { lineProgress, type Progress, seldom } from '../progress.ts'
-import { askDaemon, findTarget, isRemote, requireOwnMachine, sockets, targetFlags } from '../target.ts'
-import type { CliContext, Flags, Verb } from '../verb.ts'
+import { targetFlags, type TargetFlags } from '../remote/flags.ts'
+import { askDaemon, findTarget, isRemote, requireOwnMachine, sockets } from '../target.ts'
+import { type CliContext, defineVerb } from '../verb.ts'
 
 const pollMs = 1_000
 /** The old keys hold for five minutes beside the new ones; Secrets may take longer on a busy cluster. */
@@ -39,15 +40,15 @@ export function madeAnew(
 }
 
 /** Of a cluster of `shoal up` the home has a kubeconfig, which is made anew by whoever made it. */
-export async function renewOwn(context: CliContext, flags: Flags, progress: Progress): Promise<void> {
+export async function renewOwn(context: CliContext, flags: TargetFlags, progress: Progress): Promise<void> {
   if ((await findTarget(context, flags)) !== undefined) return
-  const config = typeof flags['data-dir'] === 'string' ? undefined : readYardConfig(context.home)
+  const config = flags.dataDir !== undefined ? undefined : readYardConfig(context.home)
   if (config === undefined || !yardRuns(context.home)) return
   progress.step(`${await writeOwnKubeconfig(config, sockets(context, flags), ownTimeoutMs)} is made anew`)
 }
 
 /** Says what ends with the present keys. */
-export async function sayMadeAnew(context: CliContext, flags: Flags): Promise<void> {
+export async function sayMadeAnew(context: CliContext, flags: TargetFlags): Promise<void> {
   const invitations = await askDaemon<readonly InvitationSummary[]>(context, flags, { path: '/tokens' })
   const lines = madeAnew(
     invitations,
@@ -58,11 +59,11 @@ export async function sayMadeAnew(context: CliContext, flags: Flags): Promise<vo
   for (const line of lines) context.out(`  ${line}`)
 }
 
-export const keysRotateVerb: Verb = {
+export const keysRotateVerb = defineVerb({
   usage: 'keys rotate',
   summary: 'replace the keys by which the cluster signs and encrypts, while everything runs',
   changes: true,
-  flags: [['--yes', 'do not ask'], ...targetFlags],
+  flags: [yesFlag, ...targetFlags],
   examples: ['shoal peer remove beta && shoal keys rotate'],
   run: async (context, _args, flags) => {
     const ask = (): Promise<RotationView> => askDaemon<RotationView>(context, flags, { path: '/keys/rotation' })
@@ -101,4 +102,4 @@ export const keysRotateVerb: Verb = {
     progress.step('the old keys open nothing any more')
     return 0
   },
-}
+})

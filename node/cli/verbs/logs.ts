@@ -6,9 +6,9 @@ import { createInterface } from 'node:readline'
 import { badArgument, programMissing } from '../errors.ts'
 import { readYardConfig } from '../machines/yard-process.ts'
 import { daemonLogCommand } from '../running/daemon-log.ts'
+import { logsFlags, type LogsFlags } from '../running/flags.ts'
 import { requireOwnMachine } from '../target.ts'
-import type { Flags, Verb } from '../verb.ts'
-import { projectFlags } from './deploy.ts'
+import { defineVerb, givenFlags } from '../verb.ts'
 
 const levels: ReadonlyMap<unknown, string> = new Map([
   [20, 'debug'],
@@ -42,44 +42,37 @@ export function describeLine(line: string): string {
     .trimEnd()
 }
 
-const serviceFlags = [
-  ['--since <time>', 'lines since then, such as 12h or 2026-01-31T14:05, also of Pods that are gone'],
-  ['--until <time>', 'only lines before then'],
-  ['-t, --timestamps', 'show the time of each line'],
-  ['--index <n>', 'only this replica, counted from 1 in the order of `shoal ps`'],
-  ['--no-log-prefix', 'leave out the name of the Pod'],
-  ['--no-color', 'do not colour the names'],
-  ...projectFlags.map(([flag, help]) => [flag.replace(/^-f, /, ''), help] as const),
+const serviceOnly = [
+  'since',
+  'until',
+  'timestamps',
+  'index',
+  'logPrefix',
+  'color',
+  'projectName',
+  'file',
+  'envFile',
+  'kubeconfig',
+  'context',
+  'server',
 ] as const
 
-const serviceFlagNames = serviceFlags.map(([flag]) => /--(?:no-)?([\w-]+)/.exec(flag)?.[1] ?? '')
-
-function rejectFlags(flags: Flags, names: readonly string[], expected: string): void {
-  // A flag with `--no-` is true unless it is given.
-  const given = names.find((name) => flags[name] !== (['color', 'log-prefix'].includes(name) ? true : undefined))
-  if (given !== undefined)
-    throw badArgument.make({ argument: `--${flags[given] === false ? 'no-' : ''}${given}`, expected })
+function rejectFlags(flags: LogsFlags, keys: readonly (keyof LogsFlags)[], expected: string): void {
+  const [argument] = givenFlags(flags, keys)
+  if (argument !== undefined) throw badArgument.make({ argument, expected })
 }
 
-export const logsVerb: Verb = {
+export const logsVerb = defineVerb({
   usage: 'logs [service...]',
   summary: "show the logs of services; without a service or -p, those of this machine's daemon",
-  flags: [
-    ['-f, --follow', 'go on with new lines, also across restarts and deployments'],
-    ['-n, --tail <n>', 'how many of the last lines (default: all of each container, 200 of a daemon)'],
-    ['--lines <n>', 'the same as --tail'],
-    ...serviceFlags,
-    ['--json', "a daemon's lines as it wrote them"],
-    ['--peer <n>', 'the daemon of which peer of `shoal up` (default 1)'],
-    ['--home <folder>', 'of `shoal up`'],
-  ],
+  flags: logsFlags,
   examples: ['shoal logs -f web worker', 'shoal logs -p shop --since 10m', 'shoal logs --peer 2 --lines 20'],
-  run: async (context, services, flags, lists = {}) => {
-    if (services.length > 0 || flags['project-name'] !== undefined) {
+  run: async (context, services, flags) => {
+    if (services.length > 0 || flags.projectName !== undefined) {
       rejectFlags(flags, ['json', 'peer'], 'no service and no -p, since it is for the log of a daemon')
-      return (await import('../running/logs.ts')).runLogs(context, services, flags, lists)
+      return (await import('../running/logs.ts')).runLogs(context, services, flags)
     }
-    rejectFlags(flags, serviceFlagNames, 'a service or -p with it')
+    rejectFlags(flags, serviceOnly, 'a service or -p with it')
     if (readYardConfig(context.home) === undefined)
       requireOwnMachine(context, flags, 'logs', '`shoal logs SERVICE` shows the logs of a service')
     if (process.platform !== 'linux')
@@ -93,8 +86,8 @@ export const logsVerb: Verb = {
       child.once('close', (status) => resolve(status ?? 0))
     })
     createInterface({ input: child.stdout }).on('line', (line) =>
-      context.out(flags['json'] === true ? line : describeLine(line)),
+      context.out(flags.json === true ? line : describeLine(line)),
     )
     return ended
   },
-}
+})

@@ -11,13 +11,13 @@ import { badArgument, notOurs, notUp } from '../errors.ts'
 import { linkProgram } from '../installing/linking.ts'
 import { LocalCluster } from '../local-cluster.ts'
 import { enterMachine } from '../machines/enter.ts'
-import { faultOf } from '../machines/faults.ts'
+import { faultFlags, faultOf } from '../machines/faults.ts'
 import { type Founding, rangeFlags } from '../machines/founding.ts'
 import { foreignEntry, machineName, machinesMost, yardLayout, type YardConfig } from '../machines/layout.ts'
 import { addressesOf, homeOf, parsePlacements, placeOf, placements, usualPlacements } from '../machines/networks.ts'
 import { usualPeers } from '../machines/shares.ts'
 import { askYard, readNetworks, stopYard, yardRuns } from '../machines/yard-process.ts'
-import { type CliContext, type Flags, integerFlag, type Verb } from '../verb.ts'
+import { type CliContext, defineVerb, type Flags, integerFlag } from '../verb.ts'
 import { up, type UpOptions } from './up.ts'
 
 const homeFlag = ['--home <folder>', 'where the cluster keeps its data'] as const
@@ -48,56 +48,58 @@ function placeWords(config: YardConfig, number: number): string {
   return config.homes === undefined ? own : `${own}, a public address`
 }
 
-function foundingOf(flags: Flags): Founding {
-  const overlay = overlays.find((known) => known === flags['overlay'])
-  if (flags['overlay'] !== undefined && overlay === undefined) throw badArgument.make({ argument: `--overlay ${String(flags['overlay'])}`, expected: overlays.join(' or ') })
+const upFlags = [
+  ['--peers <n>', `how many peers (default ${usualPeers})`],
+  ['--voters <n>', 'most of them that vote (default 5)'],
+  ['--guests <n>', 'how many guests beside them: machines that run Pods and hold no state (default 0)'],
+  ['--homes [places]', `machines in several networks, as root; a list places each: ${placements.join(', ')} (default ${usualPlacements.join(',')})`],
+  ['--overlay <kind>', 'wireguard or vxlan (default: wireguard where this machine can have it)'],
+  ['--pod-range <cidr>', 'addresses of Pods'],
+  ['--service-range <cidr>', 'addresses of Services'],
+  ['--node-ports <first-last>', 'node ports of Services'],
+  ['--tunnel-range <cidr>', 'addresses of the machines in the tunnel'],
+  ['--api-port <port>', 'port on 127.0.0.1 that leads to the API of a live peer (default: any free one)'],
+  ['--log-level <level>', "level of the daemons' logs"],
+  ['--apart', 'only the machines, each with a daemon that belongs to no cluster: make one yourself with `shoal init` and `shoal join`'],
+  homeFlag,
+] as const
+type UpFlags = Flags<typeof upFlags>
+
+function foundingOf(flags: UpFlags): Founding {
+  const overlay = overlays.find((known) => known === flags.overlay)
+  if (flags.overlay !== undefined && overlay === undefined) throw badArgument.make({ argument: `--overlay ${flags.overlay}`, expected: overlays.join(' or ') })
   let founding: Founding = overlay === undefined ? {} : { overlay }
-  for (const [field, flag] of rangeFlags) {
-    const text = flags[flag]
-    if (typeof text === 'string') founding = { ...founding, [field]: text }
+  for (const [field] of rangeFlags) {
+    const text = flags[field]
+    if (text !== undefined) founding = { ...founding, [field]: text }
   }
   return founding
 }
 
-function homesOf({ homes }: Flags): UpOptions['homes'] {
-  if (typeof homes === 'string') return parsePlacements(homes)
-  return homes === true ? homes : undefined
+function homesOf({ homes }: UpFlags): UpOptions['homes'] {
+  return homes === undefined || homes === true ? homes : parsePlacements(homes)
 }
 
-export const upVerb: Verb = {
+export const upVerb = defineVerb({
   usage: 'up',
   summary: 'a cluster of equal peers on this machine, ready to use',
-  flags: [
-    ['--peers <n>', `how many peers (default ${usualPeers})`],
-    ['--voters <n>', 'most of them that vote (default 5)'],
-    ['--guests <n>', 'how many guests beside them: machines that run Pods and hold no state (default 0)'],
-    ['--homes [places]', `machines in several networks, as root; a list places each: ${placements.join(', ')} (default ${usualPlacements.join(',')})`],
-    ['--overlay <kind>', 'wireguard or vxlan (default: wireguard where this machine can have it)'],
-    ['--pod-range <cidr>', 'addresses of Pods'],
-    ['--service-range <cidr>', 'addresses of Services'],
-    ['--node-ports <first-last>', 'node ports of Services'],
-    ['--tunnel-range <cidr>', 'addresses of the machines in the tunnel'],
-    ['--api-port <port>', 'port on 127.0.0.1 that leads to the API of a live peer (default: any free one)'],
-    ['--log-level <level>', "level of the daemons' logs"],
-    ['--apart', 'only the machines, each with a daemon that belongs to no cluster: make one yourself with `shoal init` and `shoal join`'],
-    homeFlag,
-  ],
+  flags: upFlags,
   examples: ['shoal up', 'shoal up --peers 5 --voters 3', 'shoal up --guests 1', 'shoal up --homes', 'shoal up --homes public,cone,symmetric,same', 'shoal up --apart && shoal machine enter peer-1'],
   run: async (context, _args, flags) => {
     // What is wrong with the words is said before anything is done.
-    const meansNoNumber = flags['guests'] !== undefined || flags['homes'] !== undefined
+    const meansNoNumber = flags.guests !== undefined || flags.homes !== undefined
     const options = {
       home: context.home,
       // Who asks for a guest more means nothing else, and a list of homes says how many peers there are.
-      peers: flags['peers'] === undefined && meansNoNumber ? undefined : integerFlag(flags, 'peers', usualPeers, 1, machinesMost),
+      peers: flags.peers === undefined && meansNoNumber ? undefined : integerFlag(flags, 'peers', usualPeers, 1, machinesMost),
       guests: integerFlag(flags, 'guests', 0, 0, machinesMost - 1),
       voters: integerFlag(flags, 'voters', 5, 1, 7),
-      apiPort: integerFlag(flags, 'api-port', 0, 0, 65535),
+      apiPort: integerFlag(flags, 'apiPort', 0, 0, 65535),
       node: context.node,
       main: context.main,
       path: context.environment['PATH'] ?? '',
-      logLevel: typeof flags['log-level'] === 'string' ? flags['log-level'] : 'info',
-      apart: flags['apart'] === true,
+      logLevel: flags.logLevel ?? 'info',
+      apart: flags.apart === true,
       homes: homesOf(flags),
       founding: foundingOf(flags),
     }
@@ -113,7 +115,7 @@ export const upVerb: Verb = {
     })
     const { kubeconfig } = yardLayout(config.home)
     if (config.homes !== undefined) for (const line of ['', ...machineNames(config).map((_, i) => placeWords(config, i + 1))]) context.out(line)
-    if (flags['apart'] === true) {
+    if (flags.apart === true) {
       for (const line of ['', 'Try next, each in a terminal of its own:', ...machineNames(config).map((name) => `  shoal machine enter ${name}`)]) context.out(line)
       return 0
     }
@@ -132,22 +134,25 @@ export const upVerb: Verb = {
       context.out(line)
     return 0
   },
-}
+})
 
-export const downVerb: Verb = {
+export const downVerb = defineVerb({
   usage: 'down',
   summary: 'stop the cluster of `shoal up`; its data stays unless --purge',
   flags: [['--purge', 'remove its data too'], homeFlag],
   examples: ['shoal down', 'shoal down --purge'],
-  run: async (context, _args, flags) => {
-    const foreign = flags['purge'] === true && existsSync(context.home) ? foreignEntry(readdirSync(context.home)) : undefined
-    if (foreign !== undefined) throw notOurs.make({ folder: context.home, entry: foreign })
-    const ran = yardRuns(context.home)
-    await stopYard(context.home)
-    if (flags['purge'] === true) await purge(context)
-    context.out(`${ran ? 'stopped' : 'nothing ran'}${flags['purge'] === true ? `; ${context.home} is removed` : ''}`)
-    return 0
-  },
+  run: (context, _args, flags) => down(context, flags.purge === true),
+})
+
+/** Stops the cluster of `shoal up`, and deletes its data if it `purges`. */
+export async function down(context: CliContext, purges: boolean): Promise<number> {
+  const foreign = purges && existsSync(context.home) ? foreignEntry(readdirSync(context.home)) : undefined
+  if (foreign !== undefined) throw notOurs.make({ folder: context.home, entry: foreign })
+  const ran = yardRuns(context.home)
+  await stopYard(context.home)
+  if (purges) await purge(context)
+  context.out(`${ran ? 'stopped' : 'nothing ran'}${purges ? `; ${context.home} is removed` : ''}`)
+  return 0
 }
 
 /** An ordinary user's files belong to mapped ids: they are removed from inside a user namespace of the same map. */
@@ -156,16 +161,10 @@ async function purge(context: CliContext): Promise<void> {
   rmSync(context.home, { recursive: true, force: true })
 }
 
-export const machineVerb: Verb = {
+export const machineVerb = defineVerb({
   usage: 'machine <action> <name> [how]',
   summary: 'a shell on a machine of `shoal up`, or a fault: enter, kill, start, link-down, link-up, sleep, wake, move, router, line',
-  flags: [
-    ['--to <where>', 'move: into the network of that machine, into a new home with such a router (see `shoal up --help`), or to public'],
-    ['--mtu <bytes>', 'line: drop longer packets and fragments, without ICMP; 1500 ends that'],
-    ['--loss <percent>', 'line: lose packets, each way'],
-    ['--delay <ms>', 'line: delay packets, each way'],
-    homeFlag,
-  ],
+  flags: [...faultFlags, homeFlag],
   examples: [
     'shoal machine enter peer-1',
     'shoal machine kill peer-2',
@@ -175,7 +174,7 @@ export const machineVerb: Verb = {
     'shoal machine line peer-2 down         # or up',
     'shoal machine line peer-2 --loss 2 --delay 150',
   ],
-  run: async (context, [action = '', name = '', how], flags) => {
+  run: async (context, [action, name, how], flags) => {
     const fault = faultOf(action, how, flags)
     if (!yardRuns(context.home)) throw notUp.make({ home: context.home })
     if (fault !== undefined) {
@@ -192,14 +191,14 @@ export const machineVerb: Verb = {
     await askYard(context.home, request)
     return 0
   },
-}
+})
 
-export const whereVerb: Verb = {
+export const whereVerb = defineVerb({
   usage: 'where <what>',
   summary: 'print where something is: kubeconfig, home and images of `shoal up`, or the examples that ship with Shoal',
   flags: [homeFlag],
   examples: ['export KUBECONFIG=$(shoal where kubeconfig)', 'kubectl apply -f $(shoal where examples)'],
-  run: (context, [what = '']) => {
+  run: (context, [what]) => {
     const { kubeconfig, home, images } = yardLayout(context.home)
     const places: { readonly [what: string]: string } = { kubeconfig, home, images, examples: join(import.meta.dirname, '../../../docs/examples') }
     const place = places[what]
@@ -207,4 +206,4 @@ export const whereVerb: Verb = {
     context.out(place)
     return Promise.resolve(0)
   },
-}
+})

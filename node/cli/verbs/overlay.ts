@@ -8,8 +8,9 @@ import { secondsOrDurationMs } from '../../base/durations.ts'
 import { messageOf } from '../../base/errors.ts'
 import { badArgument, moveStuck, moveUndone, requestRefused } from '../errors.ts'
 import { lineProgress, type Progress } from '../progress.ts'
-import { askDaemon, isUnanswered, targetFlags } from '../target.ts'
-import type { CliContext, Flags, Verb } from '../verb.ts'
+import { targetFlags, type TargetFlags } from '../remote/flags.ts'
+import { askDaemon, isUnanswered } from '../target.ts'
+import { type CliContext, defineVerb } from '../verb.ts'
 
 const askEveryMs = 500
 const usualTimeoutSeconds = 120
@@ -25,7 +26,11 @@ interface Move {
   readonly timeoutMs: number
 }
 
-async function ask(context: CliContext, flags: Flags, { timeoutMs: _timeoutMs, ...body }: Move): Promise<MoveProgress> {
+async function ask(
+  context: CliContext,
+  flags: TargetFlags,
+  { timeoutMs: _timeoutMs, ...body }: Move,
+): Promise<MoveProgress> {
   try {
     return await askDaemon<MoveProgress>({ ...context, isWatched: false }, flags, {
       method: 'POST',
@@ -44,7 +49,7 @@ async function ask(context: CliContext, flags: Flags, { timeoutMs: _timeoutMs, .
 /** Resolves when all steps are taken, or to what one of them has waited for too long. */
 async function takeSteps(
   context: CliContext,
-  flags: Flags,
+  flags: TargetFlags,
   move: Move,
   progress: Progress,
 ): Promise<Stuck | undefined> {
@@ -65,7 +70,7 @@ async function takeSteps(
   }
 }
 
-export const overlayVerb: Verb = {
+export const overlayVerb = defineVerb({
   usage: 'overlay <kind>',
   summary: 'move the cluster onto the tunnel (wireguard), or back to vxlan: machine by machine, while Pods run',
   changes: true,
@@ -78,16 +83,16 @@ export const overlayVerb: Verb = {
     ...targetFlags,
   ],
   examples: ['shoal overlay wireguard'],
-  run: async (context, [kind = ''], flags) => {
+  run: async (context, [kind], flags) => {
     const to = overlays.find((known) => known === kind.toLowerCase())
     if (to === undefined) throw badArgument.make({ argument: kind, expected: overlays.join(' or ') })
-    const seconds = (secondsOrDurationMs(String(flags['timeout'] ?? usualTimeoutSeconds)) ?? 0) / 1_000
+    const seconds = (secondsOrDurationMs(String(flags.timeout ?? usualTimeoutSeconds)) ?? 0) / 1_000
     if (!(seconds > 0))
       throw badArgument.make({
-        argument: `--timeout ${String(flags['timeout'])}`,
+        argument: `--timeout ${flags.timeout}`,
         expected: 'a number of seconds, or a duration such as 5m',
       })
-    const range = typeof flags['tunnel-range'] === 'string' ? flags['tunnel-range'] : ''
+    const range = flags.tunnelRange ?? ''
     if (range !== '' && to === 'vxlan')
       throw badArgument.make({ argument: '--tunnel-range', expected: 'it only with wireguard' })
     // A daemon that is not there at all is told at once.
@@ -114,4 +119,4 @@ export const overlayVerb: Verb = {
     const stuckAgain = await takeSteps(context, flags, back, progress)
     throw stuckAgain === undefined ? moveUndone.make(stuck) : moveStuck.make(stuckAgain)
   },
-}
+})

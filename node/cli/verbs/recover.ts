@@ -2,14 +2,15 @@
 // the most advanced of them go on alone. Also how a peer that went on apart gives that up, and how a cluster gets new keys.
 import { existsSync } from 'node:fs'
 import type { ClusterStatus, RecoveryPreview } from '../../base/control.ts'
-import { confirmed } from '../confirming.ts'
+import { confirmed, yesFlag } from '../confirming.ts'
 import { type ControlRequest, controlRequest } from '../control-client.ts'
 import { keysWouldBeLost, notReady, requestRefused } from '../errors.ts'
 import { poll } from '../polling.ts'
+import { targetFlags, type TargetFlags } from '../remote/flags.ts'
 import { remoteRequest } from '../remote/request.ts'
 import { table } from '../table.ts'
-import { askDaemon, findTarget, isUnanswered, requireOwnMachine, sockets, targetFlags } from '../target.ts'
-import type { CliContext, Flags, Verb } from '../verb.ts'
+import { askDaemon, findTarget, isUnanswered, requireOwnMachine, sockets } from '../target.ts'
+import { type CliContext, defineVerb, givenFlags } from '../verb.ts'
 
 /** Asking all others takes as long as dialling the dead ones. */
 const surveyTimeoutMs = 60_000
@@ -40,14 +41,14 @@ export function describePreview(preview: RecoveryPreview): readonly string[] {
 /** Sends a request to one daemon. */
 type Ask = <Answer>(request: ControlRequest) => Promise<Answer>
 
-async function daemonsOf(context: CliContext, flags: Flags): Promise<readonly Ask[]> {
+async function daemonsOf(context: CliContext, flags: TargetFlags): Promise<readonly Ask[]> {
   const access = await findTarget(context, flags)
   if (access !== undefined) return [(request) => remoteRequest(access, request)]
   return sockets(context, flags).filter((path) => existsSync(path)).map((socket): Ask => (request) => controlRequest(socket, request))
 }
 
 /** Waits until a daemon answers that has left the incarnation `before`; answers which one. */
-async function waitForIncarnation(context: CliContext, flags: Flags, before: number): Promise<{ readonly ask: Ask; readonly incarnation: number }> {
+async function waitForIncarnation(context: CliContext, flags: TargetFlags, before: number): Promise<{ readonly ask: Ask; readonly incarnation: number }> {
   const found = await poll(async () => {
     for (const ask of await daemonsOf(context, flags)) {
       try {
@@ -66,29 +67,29 @@ async function waitForIncarnation(context: CliContext, flags: Flags, before: num
 
 const newKeys = 'The cluster signs by new keys. Make kubeconfigs anew now (`shoal kubeconfig`), and invitations too. Restart Pods that use the API.'
 
-export const recoverVerb: Verb = {
+export const recoverVerb = defineVerb({
   usage: 'recover',
   summary: 'a majority of the voters is lost for good: the most advanced survivor goes on alone',
-  changes: (flags) => ['alone', 'rejoin', 'new-keys'].some((name) => flags[name] === true),
+  changes: (flags) => givenFlags(flags, ['alone', 'rejoin', 'newKeys']).length > 0,
   flags: [
     ['--alone', 'show what may be lost, ask, and begin a new incarnation of the cluster'],
     ['--rejoin', 'this peer agreed apart from the recovered cluster: give that up and take its newer incarnation'],
     ['--new-keys', 'nobody who is left can open the keys that the cluster signs by: make new ones; with --alone, or later'],
-    ['--yes', 'do not ask'],
+    yesFlag,
     ['--json', 'show what may be lost as JSON, and do nothing'],
     ...targetFlags,
   ],
   examples: ['shoal recover', 'shoal recover --alone', 'shoal recover --rejoin'],
   run: async (context, _args, flags) => {
-    if (flags['rejoin'] === true) requireOwnMachine(context, flags, 'recover --rejoin', 'It is for the peer that went on apart from the others')
-    if (flags['new-keys'] === true) requireOwnMachine(context, flags, 'recover --new-keys', 'New keys end all kubeconfigs, so it needs a surviving peer')
+    if (flags.rejoin === true) requireOwnMachine(context, flags, 'recover --rejoin', 'It is for the peer that went on apart from the others')
+    if (flags.newKeys === true) requireOwnMachine(context, flags, 'recover --new-keys', 'New keys end all kubeconfigs, so it needs a surviving peer')
     await findTarget(context, flags)
-    if (flags['rejoin'] === true) {
+    if (flags.rejoin === true) {
       await askDaemon(context, flags, { method: 'POST', path: '/rejoin' })
       context.out('this peer takes the newer incarnation; what it held stays beside it on its disk')
       return 0
     }
-    if (flags['new-keys'] === true && flags['alone'] !== true) {
+    if (flags.newKeys === true && flags.alone !== true) {
       context.out('Invitations end, and the kubeconfigs that there are will not trust the API any more.')
       if (!(await confirmed(flags, 'recover --new-keys', 'keys'))) {
         context.out('Nothing was done.')
@@ -99,16 +100,16 @@ export const recoverVerb: Verb = {
       return 0
     }
     const preview = await askDaemon<RecoveryPreview>(context, flags, { path: '/recovery', timeoutMs: surveyTimeoutMs })
-    if (flags['json'] === true) {
+    if (flags.json === true) {
       context.out(JSON.stringify(preview, null, 2))
       return 0
     }
     for (const line of describePreview(preview)) context.out(line)
-    if (flags['alone'] !== true) {
+    if (flags.alone !== true) {
       context.out('Nothing was done. To go on: shoal recover --alone')
       return 0
     }
-    if (preview.keysLost && flags['new-keys'] !== true) throw keysWouldBeLost.make({ chosen: preview.chosen, holders: preview.keyHolders })
+    if (preview.keysLost && flags.newKeys !== true) throw keysWouldBeLost.make({ chosen: preview.chosen, holders: preview.keyHolders })
     if (!(await confirmed(flags, 'recover --alone', preview.chosen))) {
       context.out('Nothing was done.')
       return 1
@@ -122,4 +123,4 @@ export const recoverVerb: Verb = {
     context.out(`${preview.chosen} went on alone: incarnation ${incarnation}. Peers that come back fetch its state; remove the lost ones with \`shoal peer remove\`.`)
     return 0
   },
-}
+})

@@ -10,11 +10,25 @@ import { sourceAt, type Naming, type Source } from '../backup-places.ts'
 import { confirmed } from '../confirming.ts'
 import { badArgument } from '../errors.ts'
 import { askPassphrase, passphraseFlag, passphraseInFile } from '../passphrase.ts'
-import { requireOwnMachine, targetFlags } from '../target.ts'
-import type { CliContext, Flags, Verb } from '../verb.ts'
+import { targetFlags } from '../remote/flags.ts'
+import { requireOwnMachine } from '../target.ts'
+import { type CliContext, defineVerb, flagName, type Flags } from '../verb.ts'
 import { awaitData } from './backups/filling.ts'
 import { migrationNote } from './backups/notes.ts'
 import { askWithPlace, type SharedPlace, withSharedPlace } from './backups/sharing.ts'
+
+const restoreFlags = [
+  ['--dry-run', 'show what would happen, and do nothing'],
+  ['--namespace <name>', 'only this namespace, with the volumes of its claims'],
+  ['--selector <labels>', 'only objects with these labels, as for kubectl'],
+  ['--keys', 'sign by the keys in the file from now on, so that kubeconfigs and tokens of then go on to work'],
+  ['--without-secrets', 'leave out Secrets that nothing here can open'],
+  ['--without-volumes', 'let claims begin empty whose data the backup lacks, or that is not found beside it'],
+  ['--yes', 'do not ask before objects that are there are set back'],
+  passphraseFlag,
+  ...targetFlags,
+] as const
+type RestoreFlags = Flags<typeof restoreFlags>
 
 /** While it reads and writes, the daemon says nothing. */
 const silenceMs = 3_600_000
@@ -35,7 +49,7 @@ const namingOf = (given: string): Naming => ({
 })
 
 /** The passphrase of a sealed file: asked for only where it is needed. */
-async function passphraseOf(flags: Flags, source: Source | undefined): Promise<string | undefined> {
+async function passphraseOf(flags: RestoreFlags, source: Source | undefined): Promise<string | undefined> {
   const found = await passphraseInFile(flags)
   if (found !== undefined || source === undefined) return found
   return (await headOf(source)).seal === undefined ? undefined : askPassphrase(false)
@@ -80,7 +94,7 @@ export function describeRestore(report: RestoreReport, isTrial: boolean): readon
 /** The exit status of a restore that was done, once its claims have their data. */
 async function finished(
   context: CliContext,
-  flags: Flags,
+  flags: RestoreFlags,
   { failed, volumes = [] }: RestoreReport,
   place?: SharedPlace,
 ): Promise<number> {
@@ -100,20 +114,23 @@ interface Input {
   readonly place?: SharedPlace
 }
 
-async function restore(context: CliContext, flags: Flags, { passphrase, source, place }: Input): Promise<number> {
-  const isTrial = flags['dry-run'] === true
+async function restore(
+  context: CliContext,
+  flags: RestoreFlags,
+  { passphrase, source, place }: Input,
+): Promise<number> {
+  const isTrial = flags.dryRun === true
   const headers = {
     ...(passphrase === undefined ? {} : { [passphraseHeader]: encodeURIComponent(passphrase) }),
     ...(place === undefined ? {} : { [placeHeader]: String(new URLSearchParams(place.fields)) }),
   }
   const ask = async (mayChange: boolean): Promise<RestoreReport> => {
     const query = new URLSearchParams()
-    for (const name of ['namespace', 'selector'] as const)
-      if (typeof flags[name] === 'string') query.set(name, flags[name])
+    for (const name of ['namespace', 'selector'] as const) if (flags[name] !== undefined) query.set(name, flags[name])
     if (isTrial) query.set('trial', '')
     if (mayChange) query.set('change', '')
-    for (const name of ['keys', 'without-secrets', 'without-volumes'] as const)
-      if (flags[name] === true) query.set(name, '')
+    for (const name of ['keys', 'withoutSecrets', 'withoutVolumes'] as const)
+      if (flags[name] === true) query.set(flagName(name).slice(2), '')
     if (source?.isChosen === true) query.set('newest', '')
     return askWithPlace<RestoreReport>(context, flags, {
       method: 'POST',
@@ -123,7 +140,7 @@ async function restore(context: CliContext, flags: Flags, { passphrase, source, 
       timeoutMs: silenceMs,
     })
   }
-  const first = await ask(flags['yes'] === true)
+  const first = await ask(flags.yes === true)
   for (const line of describeRestore(first, isTrial)) context.out(line)
   if (isTrial) return first.failed.length === 0 ? 0 : 1
   if (!first.asks) return finished(context, flags, first, place)
@@ -141,28 +158,18 @@ async function restore(context: CliContext, flags: Flags, { passphrase, source, 
   return finished(context, flags, done, place)
 }
 
-export const restoreVerb: Verb = {
+export const restoreVerb = defineVerb({
   usage: 'restore <source>',
   summary: 'bring back what a backup has: into a new cluster, or what is missing or was changed in a running one',
   changes: true,
-  flags: [
-    ['--dry-run', 'show what would happen, and do nothing'],
-    ['--namespace <name>', 'only this namespace, with the volumes of its claims'],
-    ['--selector <labels>', 'only objects with these labels, as for kubectl'],
-    ['--keys', 'sign by the keys in the file from now on, so that kubeconfigs and tokens of then go on to work'],
-    ['--without-secrets', 'leave out Secrets that nothing here can open'],
-    ['--without-volumes', 'let claims begin empty whose data the backup lacks, or that is not found beside it'],
-    ['--yes', 'do not ask before objects that are there are set back'],
-    passphraseFlag,
-    ...targetFlags,
-  ],
+  flags: restoreFlags,
   examples: [
     'shoal restore home.backup',
     'shoal restore home.backup --namespace shop --dry-run',
     'shoal restore s3://backups/home',
   ],
-  run: async (context, [given = ''], flags) => {
-    if (flags['keys'] === true)
+  run: async (context, [given], flags) => {
+    if (flags.keys === true)
       requireOwnMachine(
         context,
         flags,
@@ -177,4 +184,4 @@ export const restoreVerb: Verb = {
       restore(context, flags, { passphrase, source, place }),
     )
   },
-}
+})

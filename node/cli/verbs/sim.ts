@@ -1,11 +1,11 @@
 // shoal sim: the simulator as a process of its own. Its arguments are checked where they are used, in sim/main.ts.
 import { join } from 'node:path'
 import { runScript, wordsOf } from '../child.ts'
-import type { Verb } from '../verb.ts'
+import { defineVerb } from '../verb.ts'
 
 const script = join(import.meta.dirname, '../../../sim/main.ts')
 
-export const simVerb: Verb = {
+export const simVerb = defineVerb({
   usage: 'sim',
   summary: 'run a cluster in virtual time with faults from a seed, and check what must hold; the same seed gives the same hash',
   flags: [
@@ -25,5 +25,5 @@ export const simVerb: Verb = {
     ['--speed', 'how fast it is on this machine'],
   ],
   examples: ['shoal sim --seed 7 --peers 5 --time 30m', 'shoal sim --hours 1'],
-  run: (context, _args, flags) => runScript(context, script, wordsOf(flags, ['seed', 'peers', 'time', 'seeds', 'hours', 'days', 'jobs', 'loops', 'calm', 'scenario', 'faults', 'history', 'timeline', 'speed'])),
-}
+  run: (context, _args, flags) => runScript(context, script, wordsOf(flags)),
+})

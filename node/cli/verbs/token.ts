@@ -3,27 +3,31 @@ import type { PeerRole } from '../../../protocol/base/roles.ts'
 import { timestamp } from '../../base/clock.ts'
 import type { InvitationSummary } from '../../base/control.ts'
 import { badArgument } from '../errors.ts'
-import { askDaemon, targetFlags } from '../target.ts'
+import { targetFlags } from '../remote/flags.ts'
+import { askDaemon } from '../target.ts'
 import { askToken } from './dashboard.ts'
 import { table } from '../table.ts'
-import { type Flags, integerFlag, secondsFlag, type Verb } from '../verb.ts'
+import { defineVerb, type Flags, integerFlag, jsonFlag, secondsFlag } from '../verb.ts'
+
+const createFlags = [['--uses <n>', 'how many machines may join by it (default 1)'], ['--ttl <seconds>', 'how long it is valid (default 86400)'], ['--witness', 'for a witness: log and vote, no state and no Pods'], ['--guest', 'for a guest, a machine that you do not trust: Pods, no state, no vote and no keys'], ['--dashboard', 'not an invitation: a token for signing in to the dashboard (--ttl 600 to 43200, default 3600)'], ...targetFlags] as const
+type CreateFlags = Flags<typeof createFlags>
 
 const longestId = 64
 
 /** As what the machines join that come by an invitation. */
-function roleAsked(flags: Flags): PeerRole {
-  if (flags['witness'] === true && flags['guest'] === true) throw badArgument.make({ argument: '--witness --guest', expected: 'one of the two: a witness votes and runs no Pods, a guest runs Pods and does not vote' })
-  return flags['witness'] === true ? 'witness' : flags['guest'] === true ? 'guest' : 'peer'
+function roleAsked(flags: CreateFlags): PeerRole {
+  if (flags.witness === true && flags.guest === true) throw badArgument.make({ argument: '--witness --guest', expected: 'one of the two: a witness votes and runs no Pods, a guest runs Pods and does not vote' })
+  return flags.witness === true ? 'witness' : flags.guest === true ? 'guest' : 'peer'
 }
 
-export const tokenCreateVerb: Verb = {
+export const tokenCreateVerb = defineVerb({
   usage: 'token create',
   summary: 'make an invitation and print it: all that another machine needs to join',
   changes: true,
-  flags: [['--uses <n>', 'how many machines may join by it (default 1)'], ['--ttl <seconds>', 'how long it is valid (default 86400)'], ['--witness', 'for a witness: log and vote, no state and no Pods'], ['--guest', 'for a guest, a machine that you do not trust: Pods, no state, no vote and no keys'], ['--dashboard', 'not an invitation: a token for signing in to the dashboard (--ttl 600 to 43200, default 3600)'], ...targetFlags],
+  flags: createFlags,
   examples: ['shoal token create', 'shoal token create --uses 5 --ttl 3600', 'shoal token create --guest', 'shoal token create --dashboard'],
   run: async (context, _args, flags) => {
-    if (flags['dashboard'] === true) {
+    if (flags.dashboard === true) {
       context.out((await askToken(context, flags)).token)
       return 0
     }
@@ -37,33 +41,33 @@ export const tokenCreateVerb: Verb = {
     }
     return 0
   },
-}
+})
 
-export const tokenListVerb: Verb = {
+export const tokenListVerb = defineVerb({
   usage: 'token list',
   summary: 'the invitations that still hold',
-  flags: [['--json', 'as JSON'], ...targetFlags],
+  flags: [jsonFlag, ...targetFlags],
   examples: ['shoal token list'],
   run: async (context, _args, flags) => {
     const all = await askDaemon<readonly InvitationSummary[]>(context, flags, { path: '/tokens' })
     const tokens = all.flatMap(({ hasExpired, ...one }) => (one.usesLeft === 0 || (hasExpired ?? Date.parse(one.expires) <= Date.now()) ? [] : [one]))
-    if (flags['json'] === true) context.out(JSON.stringify(tokens, null, 2))
+    if (flags.json === true) context.out(JSON.stringify(tokens, null, 2))
     else for (const line of table([['ID', 'EXPIRES', 'USES LEFT', 'ROLE'], ...tokens.map((t) => [t.id, t.expires, String(t.usesLeft), t.role])])) context.out(line)
     return 0
   },
-}
+})
 
-export const tokenDeleteVerb: Verb = {
+export const tokenDeleteVerb = defineVerb({
   usage: 'token delete <id>',
   summary: 'take an invitation back',
   changes: true,
   flags: targetFlags,
   examples: ['shoal token delete 3f2a9c'],
-  run: async (context, [id = ''], flags) => {
+  run: async (context, [id], flags) => {
     // A whole invitation is a secret, and the path goes into the audit log.
     if (id.length > longestId) throw badArgument.make({ argument: `${id.slice(0, 8)}…`, expected: 'an ID from `shoal token list`' })
     await askDaemon(context, flags, { method: 'DELETE', path: `/tokens/${encodeURIComponent(id)}` })
     context.out(`invitation ${id} is void`)
     return 0
   },
-}
+})

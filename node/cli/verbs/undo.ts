@@ -2,12 +2,24 @@
 // come while the person thinks are not meant.
 import type { UndoView } from '../../base/control.ts'
 import { undoLines } from '../change-words.ts'
-import { confirmed } from '../confirming.ts'
+import { confirmed, yesFlag } from '../confirming.ts'
 import { stillGoing } from '../errors.ts'
 import { pollUntil } from '../polling.ts'
-import { askDaemon, targetFlags } from '../target.ts'
-import type { CliContext, Flags, Verb } from '../verb.ts'
+import { targetFlags } from '../remote/flags.ts'
+import { askDaemon } from '../target.ts'
+import { type CliContext, defineVerb, type Flags, jsonFlag } from '../verb.ts'
 import { journalTimeoutMs, ownClock, whatOf, wishOf } from './diff.ts'
+
+const undoFlags = [
+  ['--since <time>', 'all changes of people since then: how long ago (90m, 2d) or when (14:05, 2026-01-31)'],
+  ['-n, --namespace <name>', 'only in this namespace'],
+  ['--dry-run', 'only say what would be done'],
+  yesFlag,
+  ['--force', 'also what somebody else has changed since, and even if a new Pod could not start'],
+  jsonFlag,
+  ...targetFlags,
+] as const
+type UndoFlags = Flags<typeof undoFlags>
 
 const goingPollMs = 1_000
 const goingTimeoutMs = 5 * 60_000
@@ -16,18 +28,18 @@ const actTimeoutMs = 30 * 60_000
 
 type Wish = ReturnType<typeof wishOf> & { readonly until?: number }
 
-const ask = (context: CliContext, flags: Flags, wish: Wish, isDone: boolean): Promise<UndoView> =>
+const ask = (context: CliContext, flags: UndoFlags, wish: Wish, isDone: boolean): Promise<UndoView> =>
   askDaemon<UndoView>(context, flags, {
     method: 'POST',
     path: '/undo',
-    body: { ...wish, ...ownClock(flags), force: flags['force'] === true, do: isDone },
+    body: { ...wish, ...ownClock(flags), force: flags.force === true, do: isDone },
     timeoutMs: isDone ? actTimeoutMs : journalTimeoutMs,
   })
 
 /** The plan, once nothing of it is still being deleted. */
-async function settledPlan(context: CliContext, flags: Flags, wish: Wish): Promise<UndoView> {
+async function settledPlan(context: CliContext, flags: UndoFlags, wish: Wish): Promise<UndoView> {
   let plan = await ask(context, flags, wish, false)
-  if (plan.going.length === 0 || flags['dry-run'] === true) return plan
+  if (plan.going.length === 0 || flags.dryRun === true) return plan
   context.err(`${plan.going.join(', ')}: still being deleted, and can only come back after that. Waiting...`)
   const isGone = await pollUntil(
     async () => {
@@ -40,29 +52,21 @@ async function settledPlan(context: CliContext, flags: Flags, wish: Wish): Promi
   return plan
 }
 
-export const undoVerb: Verb = {
+export const undoVerb = defineVerb({
   usage: 'undo [what] [name]',
   summary: 'take back the last change of a person, the change of this number, or the last one of an object (KIND/NAME)',
   changes: true,
-  flags: [
-    ['--since <time>', 'all changes of people since then: how long ago (90m, 2d) or when (14:05, 2026-01-31)'],
-    ['-n, --namespace <name>', 'only in this namespace'],
-    ['--dry-run', 'only say what would be done'],
-    ['--yes', 'do not ask'],
-    ['--force', 'also what somebody else has changed since, and even if a new Pod could not start'],
-    ['--json', 'as JSON'],
-    ...targetFlags,
-  ],
+  flags: undoFlags,
   examples: ['shoal undo', 'shoal undo namespace/shop', 'shoal undo 48213 --dry-run', 'shoal undo --since 1h -n shop'],
   run: async (context, args, flags) => {
     const what = whatOf(args)
-    const isJson = flags['json'] === true
+    const isJson = flags.json === true
     const say = (view: UndoView, isDone: boolean): void => {
       for (const line of isJson ? [JSON.stringify(view, null, 2)] : undoLines(view, isDone)) context.out(line)
     }
     const wish = wishOf(flags, what, Date.now())
     const plan = await settledPlan(context, flags, wish)
-    const isDry = flags['dry-run'] === true
+    const isDry = flags.dryRun === true
     if (!isJson || isDry || plan.steps.length === 0) say(plan, false)
     if (isDry) {
       if (plan.going.length > 0 && !isJson)
@@ -83,4 +87,4 @@ export const undoVerb: Verb = {
     say(done, true)
     return done.steps.some(({ error }) => error !== undefined) || done.conflicts.length > 0 ? 1 : 0
   },
-}
+})

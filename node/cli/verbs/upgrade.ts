@@ -12,9 +12,10 @@ import { badArgument, requestRefused, upgradeWentBack } from '../errors.ts'
 import { firstLines } from '../machine-words.ts'
 import { poll } from '../polling.ts'
 import { lineProgress, type Progress, seldom } from '../progress.ts'
+import { targetFlags, type TargetFlags } from '../remote/flags.ts'
 import { table } from '../table.ts'
-import { askDaemon, findTarget, isUnanswered, targetFlags } from '../target.ts'
-import type { CliContext, Flags, Verb } from '../verb.ts'
+import { askDaemon, findTarget, isUnanswered } from '../target.ts'
+import { type CliContext, defineVerb } from '../verb.ts'
 import { closedRoutesAt } from './web/ingress.ts'
 
 /** A package may be large, and the disk slow. */
@@ -28,7 +29,7 @@ const countEveryMs = 10_000
 
 type Standings = UpgradeStatus['machines']
 
-const statusNow = async (context: CliContext, flags: Flags): Promise<UpgradeStatus | undefined> =>
+const statusNow = async (context: CliContext, flags: TargetFlags): Promise<UpgradeStatus | undefined> =>
   (await askDaemon<{ readonly upgrade?: UpgradeStatus }>(context, flags, { path: '/upgrade' })).upgrade
 
 interface Sent {
@@ -40,7 +41,7 @@ interface Sent {
 }
 
 /** Gives the peers a package. */
-const sendFile = (context: CliContext, flags: Flags, archive: string): Promise<Sent> =>
+const sendFile = (context: CliContext, flags: TargetFlags, archive: string): Promise<Sent> =>
   askDaemon(context, flags, {
     method: 'POST',
     path: '/upgrade',
@@ -50,7 +51,7 @@ const sendFile = (context: CliContext, flags: Flags, archive: string): Promise<S
   })
 
 /** Gives the peers a package of this copy. */
-async function sendCopy(context: CliContext, flags: Flags, processor: string, progress: Progress): Promise<Sent> {
+async function sendCopy(context: CliContext, flags: TargetFlags, processor: string, progress: Progress): Promise<Sent> {
   const work = mkdtempSync(join(tmpdir(), 'shoal-upgrade-'))
   try {
     const archive = await makeArchive({
@@ -67,7 +68,7 @@ async function sendCopy(context: CliContext, flags: Flags, processor: string, pr
 }
 
 /** The processor that --arch names, as Node calls it. */
-function namedProcessor({ arch }: Flags, file: string | undefined): string | undefined {
+function namedProcessor(arch: string | undefined, file: string | undefined): string | undefined {
   if (arch === undefined) return undefined
   if (file !== undefined) throw badArgument.make({ argument: '--arch', expected: 'no file with it' })
   if (arch === 'amd64' || arch === 'x64') return 'x64'
@@ -84,7 +85,7 @@ export function defaultProcessor(own: string, ofCluster: readonly string[] = [])
  * Older versions serve routes that this one closes. An upgrade may be what mends an API that does not answer, so it
  * goes on without this.
  */
-async function nameClosedRoutes(context: CliContext, flags: Flags): Promise<void> {
+async function nameClosedRoutes(context: CliContext, flags: TargetFlags): Promise<void> {
   try {
     const cluster =
       (await findTarget(context, flags)) ?? String(await askDaemon(context, flags, { path: '/kubeconfig' }))
@@ -107,7 +108,7 @@ const countWords = (machines: Standings): string =>
  * Says each change until nobody has anything left to do. Of many machines it names only those that fail, and counts the
  * others.
  */
-async function follow(context: CliContext, flags: Flags, progress: Progress): Promise<UpgradeStatus | undefined> {
+async function follow(context: CliContext, flags: TargetFlags, progress: Progress): Promise<UpgradeStatus | undefined> {
   const said = new Map<string, string>()
   const counting = seldom(progress, countEveryMs, () => performance.now())
   let heardMs = performance.now()
@@ -174,11 +175,11 @@ function conclude(context: CliContext, status: UpgradeStatus | undefined, isAbor
   return failed.length === 0 ? 0 : 1
 }
 
-export const upgradeVerb: Verb = {
+export const upgradeVerb = defineVerb({
   usage: 'upgrade [file]',
   summary:
     'bring all machines of the cluster to another version, one after the other (of many, several at a time), while Pods run on; back again if one fails. Without a file: to the version of this command',
-  changes: (flags) => flags['status'] !== true,
+  changes: (flags) => flags.status !== true,
   flags: [
     ['--arch <name>', 'in a cluster with both architectures, the one to upgrade: amd64 or arm64'],
     ['--status', 'show how far the last upgrade is'],
@@ -192,9 +193,9 @@ export const upgradeVerb: Verb = {
     'shoal upgrade --status',
   ],
   run: async (context, [file], flags) => {
-    if (flags['status'] === true) {
+    if (flags.status === true) {
       const now = await statusNow(context, flags)
-      if (flags['json'] !== true) return show(context, now)
+      if (flags.json !== true) return show(context, now)
       context.out(JSON.stringify(now ?? null, null, 2))
       return 0
     }
@@ -204,13 +205,13 @@ export const upgradeVerb: Verb = {
         expected: 'a release archive for Linux, or a package that `shoal bundle` wrote',
       })
     const progress = lineProgress(context.out, () => performance.now())
-    if (flags['abort'] === true) await askDaemon(context, flags, { method: 'POST', path: '/upgrade/abort' })
+    if (flags.abort === true) await askDaemon(context, flags, { method: 'POST', path: '/upgrade/abort' })
     else {
       // Before a package is made for nothing.
       const { processors } = await askDaemon<{ readonly processors?: readonly string[] }>(context, flags, {
         path: '/upgrade/may',
       })
-      const processor = namedProcessor(flags, file) ?? defaultProcessor(process.arch, processors)
+      const processor = namedProcessor(flags.arch, file) ?? defaultProcessor(process.arch, processors)
       await nameClosedRoutes(context, flags)
       const { version, machines, otherProcessors } =
         file === undefined ? await sendCopy(context, flags, processor, progress) : await sendFile(context, flags, file)
@@ -222,9 +223,9 @@ export const upgradeVerb: Verb = {
         `the package of version ${version} is with the peers; they go on by themselves if this command ends`,
       )
     }
-    return conclude(context, await follow(context, flags, progress), flags['abort'] === true)
+    return conclude(context, await follow(context, flags, progress), flags.abort === true)
   },
-}
+})
 
 function show(context: CliContext, status: UpgradeStatus | undefined): number {
   if (status === undefined) {

@@ -7,10 +7,11 @@ import { isArchiveName, newestArchive, volumeFileName, volumePrefix } from '../.
 import { timestamp } from '../../base/clock.ts'
 import { shortDuration } from '../../objects/times.ts'
 import { saveAt, saveToStdout, sourceAt } from '../backup-places.ts'
-import { confirmed } from '../confirming.ts'
+import { confirmed, yesFlag } from '../confirming.ts'
 import { badArgument } from '../errors.ts'
-import { askDaemon, findTarget, targetFlags } from '../target.ts'
-import type { Verb } from '../verb.ts'
+import { targetFlags } from '../remote/flags.ts'
+import { askDaemon, findTarget } from '../target.ts'
+import { defineVerb } from '../verb.ts'
 import { migrationNote } from './backups/notes.ts'
 import { checkClaim } from './replacing/following.ts'
 import { gzipIfPlain } from './volumes/archive.ts'
@@ -27,7 +28,7 @@ const pathOf = (claim: string, mayBeVolume = false): string => {
   return `/volumes/content?claim=${encodeURIComponent(claim)}`
 }
 
-export const volumeBackupVerb: Verb = {
+export const volumeBackupVerb = defineVerb({
   usage: 'volume backup <claim> [target]',
   summary:
     'save what is in the volume of a claim, or in one that is set aside, into a file, a folder or a bucket, or - for a pipe; its Pods go on',
@@ -36,7 +37,7 @@ export const volumeBackupVerb: Verb = {
     'shoal volume backup default/data-counter-1',
     'shoal volume backup default/data-counter-1 s3://backups/home',
   ],
-  run: async (context, [claim = '', target = '.'], flags) => {
+  run: async (context, [claim, target = '.'], flags) => {
     if (target === '-' && process.stdout.isTTY)
       throw badArgument.make({ argument: '-', expected: 'a pipe or a file behind it, not a terminal' })
     const content = await askDaemon<Readable>(context, flags, {
@@ -48,16 +49,16 @@ export const volumeBackupVerb: Verb = {
     else context.out(`${claim} is in ${await saveAt(context, target, volumeFileName(claim, Date.now()), content)}`)
     return 0
   },
-}
+})
 
-export const volumeRestoreVerb: Verb = {
+export const volumeRestoreVerb = defineVerb({
   usage: 'volume restore <claim> <source>',
   summary:
     'put what was saved in place of all that is in the volume of a claim; from a file, a pipe (-), or the newest in a folder or bucket',
   changes: true,
-  flags: [['--yes', 'do not ask'], ...targetFlags],
+  flags: [yesFlag, ...targetFlags],
   examples: ['shoal volume restore default/data-counter-1 /mnt/nas/backups'],
-  run: async (context, [claim = '', given = ''], flags) => {
+  run: async (context, [claim, given], flags) => {
     const path = pathOf(claim)
     const choose = (files: readonly Kept[]): string => {
       const newest = newestArchive(
@@ -93,17 +94,17 @@ export const volumeRestoreVerb: Verb = {
     context.err(migrationNote)
     return 0
   },
-}
+})
 
-export const volumeRevertVerb: Verb = {
+export const volumeRevertVerb = defineVerb({
   usage: 'volume revert <claim>',
   summary: 'bring back the data that `shoal volume restore` replaced in the last three days; the present data is kept',
   changes: true,
   flags: [['--steps <count>', 'how many kept versions to go back (default: 1)'], ...targetFlags],
   examples: ['shoal volume revert default/data-counter-1'],
-  run: async (context, [claim = ''], flags) => {
+  run: async (context, [claim], flags) => {
     checkClaim(claim)
-    const steps = String(flags['steps'] ?? 1)
+    const steps = flags.steps ?? '1'
     if (!/^[1-9]\d*$/.test(steps)) throw badArgument.make({ argument: `--steps ${steps}`, expected: 'a number from 1' })
     const { replacedMs } = await askDaemon<{ readonly replacedMs: number }>(context, flags, {
       method: 'POST',
@@ -114,4 +115,4 @@ export const volumeRevertVerb: Verb = {
     context.out(`To undo this: shoal volume revert ${claim}`)
     return 0
   },
-}
+})

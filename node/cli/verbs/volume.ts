@@ -2,12 +2,13 @@
 // claim is made anew, empty, elsewhere. It shows what is lost and asks; the cluster's controllers do it.
 import { cutOffWarning } from '../../objects/volumes/fencing.ts'
 import type { ListedVolume, SetAsideSummary } from '../../copies/api.ts'
-import { confirmed } from '../confirming.ts'
+import { confirmed, yesFlag } from '../confirming.ts'
 import { requestRefused } from '../errors.ts'
 import { pollUntil } from '../polling.ts'
+import { targetFlags, type TargetFlags } from '../remote/flags.ts'
 import { table } from '../table.ts'
-import { askDaemon, targetFlags } from '../target.ts'
-import type { CliContext, Flags, Verb } from '../verb.ts'
+import { askDaemon } from '../target.ts'
+import { type CliContext, defineVerb, jsonFlag } from '../verb.ts'
 import { copyCell, sizeCell } from '../volume-words.ts'
 import { checkClaim } from './replacing/following.ts'
 import { describeSetAside, peerWords } from './replacing/words.ts'
@@ -40,42 +41,42 @@ export function describeLoss(volume: ListedVolume): readonly string[] {
 }
 
 /** A daemon of an earlier version sets nothing aside. */
-const listOf = (context: CliContext, flags: Flags) =>
+const listOf = (context: CliContext, flags: TargetFlags) =>
   askDaemon<{ readonly volumes: readonly ListedVolume[]; readonly setAside?: readonly SetAsideSummary[] }>(context, flags, { path: '/volumes' })
 
-const volumesOf = async (context: CliContext, flags: Flags): Promise<readonly ListedVolume[]> => (await listOf(context, flags)).volumes
+const volumesOf = async (context: CliContext, flags: TargetFlags): Promise<readonly ListedVolume[]> => (await listOf(context, flags)).volumes
 
 /** Waits until the claim is another one; answers whether it is. */
-function remade(context: CliContext, flags: Flags, before: ListedVolume): Promise<boolean> {
+function remade(context: CliContext, flags: TargetFlags, before: ListedVolume): Promise<boolean> {
   return pollUntil(async () => {
     const now = (await volumesOf(context, flags)).find((one) => one.claim === before.claim)
     return now !== undefined && now.uid !== before.uid
   }, { everyMs: pollMs, timeoutMs: remakeWaitMs })
 }
 
-export const volumeListVerb: Verb = {
+export const volumeListVerb = defineVerb({
   usage: 'volume list',
   summary: 'claims, and the peers that have their data',
-  flags: [['--json', 'as JSON'], ...targetFlags],
+  flags: [jsonFlag, ...targetFlags],
   examples: ['shoal volume list'],
   run: async (context, _args, flags) => {
     const { volumes, setAside = [] } = await listOf(context, flags)
-    for (const line of flags['json'] === true ? [JSON.stringify(volumes, null, 2)] : [...describeVolumes(volumes), ...describeSetAside(setAside)]) context.out(line)
+    for (const line of flags.json === true ? [JSON.stringify(volumes, null, 2)] : [...describeVolumes(volumes), ...describeSetAside(setAside)]) context.out(line)
     return 0
   },
-}
+})
 
-export const volumeAbandonVerb: Verb = {
+export const volumeAbandonVerb = defineVerb({
   usage: 'volume abandon <claim>',
   summary: 'give up the data of a claim whose peer is gone for good; it begins empty elsewhere',
   changes: true,
-  flags: [['--yes', 'do not ask'], ['--force', 'though its peer is alive'], ...targetFlags],
+  flags: [yesFlag, ['--force', 'though its peer is alive'], ...targetFlags],
   examples: ['shoal volume abandon default/data-counter-1'],
-  run: async (context, [claim = ''], flags) => {
+  run: async (context, [claim], flags) => {
     checkClaim(claim)
     const volume = (await volumesOf(context, flags)).find((one) => one.claim === claim)
     // Whatever is wrong with it, the daemon says.
-    if (volume !== undefined && volume.peer !== '' && (volume.peerState !== 'alive' || flags['force'] === true)) {
+    if (volume !== undefined && volume.peer !== '' && (volume.peerState !== 'alive' || flags.force === true)) {
       for (const line of describeLoss(volume)) context.out(line)
       if (volume.peerState !== 'alive') context.err(cutOffWarning(volume.peer))
       if (!(await confirmed(flags, 'volume abandon', claim))) {
@@ -83,11 +84,11 @@ export const volumeAbandonVerb: Verb = {
         return 1
       }
     }
-    await askDaemon(context, flags, { method: 'POST', path: '/volumes/abandon', body: { claim, force: flags['force'] === true } })
+    await askDaemon(context, flags, { method: 'POST', path: '/volumes/abandon', body: { claim, force: flags.force === true } })
     if (volume === undefined) throw requestRefused.make({ message: `the claim ${claim} was made a moment ago` })
     context.out((await remade(context, flags, volume))
       ? `${claim} is made anew and gets an empty volume where its Pod goes.`
       : `${claim} is given up, and is made anew as soon as no Pod uses the old one any more: ${volume.pods.map((pod) => `${pod.name} on ${pod.node || 'no peer'}`).join(', ')}.`)
     return 0
   },
-}
+})

@@ -3,9 +3,10 @@
 import type { Client } from '../../client/client.ts'
 import { isNotFound } from '../../client/errors.ts'
 import { badArgument, requestRefused } from '../errors.ts'
-import { clusterFlags, withClient } from '../kube-client.ts'
+import { withClient } from '../kube-client.ts'
 import { pastTime } from '../past-time.ts'
-import type { CliContext, Flags, Verb } from '../verb.ts'
+import { clusterFlags, type TargetFlags } from '../remote/flags.ts'
+import { type CliContext, defineVerb } from '../verb.ts'
 import type { IsStale } from '../why/lines.ts'
 
 /** What is to be printed, once there is a client. */
@@ -79,7 +80,7 @@ async function aboutPast(since: string, target: string | undefined, namespace: s
 }
 
 /** Prints the answer, and before it that there is no quorum, if so. */
-async function answer(context: CliContext, flags: Flags, question: Question, namespace = ''): Promise<void> {
+async function answer(context: CliContext, flags: TargetFlags, question: Question, namespace = ''): Promise<void> {
   const { Freshness } = await import('../why/freshness.ts')
   const { noQuorumDetails, noQuorumLine } = await import('../why/quorum-lines.ts')
   const freshness = new Freshness()
@@ -97,7 +98,7 @@ async function answer(context: CliContext, flags: Flags, question: Question, nam
   await withClient(context, flags, print, { onHeaders: (headers) => freshness.observe(headers) })
 }
 
-export const whyVerb: Verb = {
+export const whyVerb = defineVerb({
   usage: 'why [what]',
   summary: 'why a URL, a workload or anything else does not work, and what to do about it',
   flags: [
@@ -115,10 +116,10 @@ export const whyVerb: Verb = {
     'shoal why namespace/shop',
   ],
   run: async (context, [target], flags) => {
-    const namespace = typeof flags['namespace'] === 'string' ? flags['namespace'] : undefined
-    const since = flags['since']
-    const asked = typeof since === 'string' ? aboutPast(since, target, namespace) : aboutPresent(target, namespace)
+    const namespace = flags.namespace
+    const since = flags.since
+    const asked = since !== undefined ? aboutPast(since, target, namespace) : aboutPresent(target, namespace)
     await answer(context, flags, await asked, namespace)
     return 0
   },
-}
+})

@@ -33,7 +33,7 @@ describe('cli / child', () => {
     await rejects(runScript({ node: join(folder, 'none'), environment: {} }, 'x.ts', []), /ENOENT/)
   })
 
-  it('turns flags into words again, in the order of the names', () => {
-    deepEqual(wordsOf({ seeds: '3', seed: '1', timeline: true, json: false, other: 'x' }, ['seed', 'seeds', 'time', 'timeline', 'json']), ['--seed', '1', '--seeds', '3', '--timeline'])
+  it('turns flags into words again', () => {
+    deepEqual(wordsOf({ seeds: '3', seed: '1', timeline: true, json: false, time: undefined, podRange: 'x' }), ['--seeds', '3', '--seed', '1', '--timeline', '--pod-range', 'x'])
   })
 })

@@ -16,7 +16,7 @@ describe('cli / target', () => {
   afterEach(() => command.end())
 
   it('takes the named data directory, and otherwise that of this machine', () => {
-    deepEqual(sockets(command.context, { 'data-dir': '/data' }), ['/data/shoal.sock'])
+    deepEqual(sockets(command.context, { dataDir: '/data' }), ['/data/shoal.sock'])
     deepEqual(sockets(command.context, {}), ['/var/lib/shoal/shoal.sock'])
   })
 
@@ -47,10 +47,10 @@ describe('cli / target', () => {
 
   it('a refusal is an answer, silence is not', async () => {
     await command.serve({ 'GET /state': () => Promise.resolve({ state: 'member' }), 'POST /init': () => Promise.reject(alreadyMember.make({ name: 'a' })) })
-    const flags = { 'data-dir': command.directory }
+    const flags = { dataDir: command.directory }
     deepEqual(await askDaemon(command.context, flags, { path: '/state' }), { state: 'member' })
     await rejects(askDaemon(command.context, flags, { method: 'POST', path: '/init' }), (error) => requestRefused.is(error) && error.message.includes('SHOAL_ALREADY_A_MEMBER'))
-    await rejects(askDaemon(command.context, { 'data-dir': '/nowhere' }, { path: '/state' }), daemonUnreachable.is)
+    await rejects(askDaemon(command.context, { dataDir: '/nowhere' }, { path: '/state' }), daemonUnreachable.is)
   })
 
   it('tells a person who waits, and no script, that something is being done', () => {

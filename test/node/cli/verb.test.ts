@@ -7,7 +7,7 @@ describe('cli / verb', () => {
   it('reads a whole number within bounds', () => {
     equal(integerFlag({ peers: '5' }, 'peers', 3, 1, 50), 5)
     equal(integerFlag({ peers: '50' }, 'peers', 3, 1, 50), 50)
-    equal(integerFlag({}, 'peers', 3, 1, 50), 3)
+    equal(integerFlag({ peers: undefined }, 'peers', 3, 1, 50), 3)
   })
 
   it('refuses anything else and names the bounds', () => {

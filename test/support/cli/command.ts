@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { silentLogger } from '../../../node/base/logger.ts'
 import { runCli } from '../../../node/cli/program.ts'
-import type { CliContext, FirstStep, Flags } from '../../../node/cli/verb.ts'
+import type { CliContext, FirstStep, GivenOptions } from '../../../node/cli/verb.ts'
 import { ControlServer, type ControlRoutes } from '../../../node/control/control-server.ts'
 import { settingSpecs } from '../../../node/daemon/settings.ts'
 
@@ -17,7 +17,7 @@ export interface Ran {
 
 /** What a verb asked the daemon to be run with. */
 export interface RanDaemon {
-  readonly flags: Flags
+  readonly flags: GivenOptions
   readonly first: FirstStep
 }
 

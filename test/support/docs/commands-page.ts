@@ -1,8 +1,6 @@
 // Makes docs/commands.md from the verbs that `shoal --help` is made of, so the page and the help cannot differ.
-import { targetFlags } from '../../../node/cli/target.ts'
-import type { Verb } from '../../../node/cli/verb.ts'
-
-type Flag = Verb['flags'][number]
+import { targetFlags } from '../../../node/cli/remote/flags.ts'
+import type { Flag, Verb } from '../../../node/cli/verb.ts'
 
 const targetHeading = 'Choosing the daemon'
 

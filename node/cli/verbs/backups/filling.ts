@@ -2,8 +2,9 @@
 // command, unless it serves the backup's folder to them.
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { FillingVolume } from '../../../base/control.ts'
+import type { TargetFlags } from '../../remote/flags.ts'
 import { askDaemon } from '../../target.ts'
-import type { CliContext, Flags } from '../../verb.ts'
+import type { CliContext } from '../../verb.ts'
 
 const lookMs = 500
 /**
@@ -23,7 +24,7 @@ export function whyLeft({ claim, peer, failure }: FillingVolume, waitedMs: numbe
 /** Waits for these claims, and says what became of each; answers whether none has failed. */
 export async function awaitData(
   context: CliContext,
-  flags: Flags,
+  flags: TargetFlags,
   claims: readonly string[],
   folderIdleMs?: () => number,
 ): Promise<boolean> {

@@ -13,8 +13,9 @@ import { messageOf } from '../../../base/errors.ts'
 import { isFolder, placeFields } from '../../backup-places.ts'
 import type { ControlRequest } from '../../control-client.ts'
 import { requestRefused } from '../../errors.ts'
+import type { TargetFlags } from '../../remote/flags.ts'
 import { askDaemon, findTarget } from '../../target.ts'
-import type { CliContext, Flags } from '../../verb.ts'
+import type { CliContext } from '../../verb.ts'
 import { folderRules } from './shared-files.ts'
 
 /**
@@ -53,7 +54,7 @@ async function rulesFor(folder: FolderPlace, { isWritable, cluster }: Sharing): 
 /** Asks the daemon that the folder is connected to. Any other refuses before it does anything. */
 export async function askWithPlace<Answer>(
   context: CliContext,
-  flags: Flags,
+  flags: TargetFlags,
   request: ControlRequest,
 ): Promise<Answer> {
   for (let attempt = 1; ; attempt++) {
@@ -69,7 +70,7 @@ export async function askWithPlace<Answer>(
 /** Runs `use` while the peers can reach the folder or bucket. */
 export async function withSharedPlace<T>(
   context: CliContext,
-  flags: Flags,
+  flags: TargetFlags,
   sharing: Sharing,
   use: (place: SharedPlace) => Promise<T>,
 ): Promise<T> {

@@ -5,9 +5,10 @@ import { isBucket } from '../../../backup/places/place.ts'
 import type { ClusterStatus, SavedReport } from '../../../base/control.ts'
 import { isFolder } from '../../backup-places.ts'
 import { badArgument } from '../../errors.ts'
+import type { TargetFlags } from '../../remote/flags.ts'
 import { sizeText } from '../../sizes.ts'
 import { askDaemon } from '../../target.ts'
-import type { CliContext, Flags } from '../../verb.ts'
+import type { CliContext } from '../../verb.ts'
 import { askWithPlace, withSharedPlace } from './sharing.ts'
 
 /** The daemon answers at the end, and gives up before this. */
@@ -55,14 +56,14 @@ export async function checkHoldsVolumes(target: string): Promise<void> {
 /** Makes the backup; answers the command's exit status. */
 export async function backUpWithVolumes(
   context: CliContext,
-  flags: Flags,
+  flags: TargetFlags,
   target: string,
-  passphrase: string | undefined,
+  sealing: { readonly passphrase: string | undefined; readonly keys: boolean },
 ): Promise<number> {
   const cluster = async (): Promise<string> =>
     (await askDaemon<ClusterStatus>(context, flags, { path: '/status' })).cluster
   return withSharedPlace(context, flags, { address: target, isWritable: true, cluster }, async ({ fields, name }) => {
-    const body = { fields, passphrase, keys: flags['keys'] === true }
+    const body = { fields, ...sealing }
     const report = await askWithPlace<SavedReport>(context, flags, {
       method: 'POST',
       path: '/backup/volumes',

@@ -14,9 +14,16 @@ import {
 import { badArgument, requestRefused } from '../../errors.ts'
 import { poll, pollUntil } from '../../polling.ts'
 import { lineProgress } from '../../progress.ts'
+import type { TargetFlags } from '../../remote/flags.ts'
 import { askDaemon } from '../../target.ts'
 import type { CliContext, Flags } from '../../verb.ts'
 import { volumeNotReplaced, volumesStay } from './errors.ts'
+
+/** Of the verbs that give a claim another volume. */
+export const toFlag = [
+  '--to <peer>',
+  'the peer that gets the volume (default: one that fits its Pods, if possible one with a copy)',
+] as const
 
 /** Terabytes over a line at home take days. */
 const patiently = { everyMs: 400, timeoutMs: Number.POSITIVE_INFINITY }
@@ -38,7 +45,7 @@ export function checkClaim(claim: string): void {
 }
 
 /** What the cluster knows of a claim. */
-export async function reportOf(context: CliContext, flags: Flags, claim: string): Promise<ClaimReport> {
+export async function reportOf(context: CliContext, flags: TargetFlags, claim: string): Promise<ClaimReport> {
   checkClaim(claim)
   return askDaemon<ClaimReport>(context, flags, { path: `/volumes/claim?claim=${encodeURIComponent(claim)}` })
 }
@@ -60,14 +67,18 @@ export interface Wish {
 }
 
 /** Asks for other volumes, and resolves when the claims have them. Throws volumeNotReplaced. */
-export async function replaceVolumes(context: CliContext, flags: Flags, wishes: readonly Wish[]): Promise<void> {
+export async function replaceVolumes(
+  context: CliContext,
+  flags: TargetFlags & Flags<[typeof toFlag]>,
+  wishes: readonly Wish[],
+): Promise<void> {
   const say = news(context)
   const moving = wishes.filter(({ source }) => source === current).map(({ report }) => keyOf(report.claim))
   for (const [index, { report, source }] of wishes.entries()) {
     const { claim, volume } = report
     // All are checked with the first, since the claims of a Pod must begin together.
     const check = index === 0 ? moving : []
-    const body = { claim: keyOf(claim), volume: volume.metadata.name, source, peer: flags['to'], check }
+    const body = { claim: keyOf(claim), volume: volume.metadata.name, source, peer: flags.to, check }
     const answer = await askDaemon<Checked | undefined>(context, flags, {
       method: 'POST',
       path: '/volumes/replace',
@@ -107,7 +118,11 @@ export const hasRegularCopies = ({ volume }: Pick<ClaimReport, 'volume'>): boole
   assignmentOf(volume)?.everyMs !== undefined && newestCopy(volume) !== undefined
 
 /** Waits until claims that had a copy before their move have one again. A move drops the copies on the new peer. */
-export async function awaitCopies(context: CliContext, flags: Flags, before: readonly ClaimReport[]): Promise<void> {
+export async function awaitCopies(
+  context: CliContext,
+  flags: TargetFlags,
+  before: readonly ClaimReport[],
+): Promise<void> {
   const say = news(context)
   for (const { claim } of before.filter(hasRegularCopies)) {
     const key = keyOf(claim)
@@ -124,7 +139,7 @@ export async function awaitCopies(context: CliContext, flags: Flags, before: rea
 }
 
 /** Moves the volumes off the peer that is asked. Throws volumesStay. */
-export async function moveVolumesOff(context: CliContext, flags: Flags): Promise<void> {
+export async function moveVolumesOff(context: CliContext, flags: TargetFlags): Promise<void> {
   const say = news(context)
   const ask = (begins: boolean): Promise<MovesReport & Checked> =>
     askDaemon(context, flags, {

@@ -4,17 +4,29 @@ import { setTimeout as delay } from 'node:timers/promises'
 import type { DrainReport, DrainRequest } from '../../../base/control.ts'
 import { messageOf } from '../../../base/errors.ts'
 import { endingSignals } from '../../child.ts'
+import { socketFlags, type TargetFlags } from '../../remote/flags.ts'
 import { askDaemon } from '../../target.ts'
 import type { CliContext, Flags } from '../../verb.ts'
 import { nodeStays } from './errors.ts'
 import { ifUnknownRoute, moveVolumesOff, news } from './following.ts'
+
+/** The flags of `shoal leave`. */
+export const leaveFlags = [
+  [
+    '--force',
+    'at once: without moving its volumes or waiting for new Pods, and though it has images or copies that are nowhere else',
+  ],
+  ...socketFlags,
+] as const
+/** Their values. */
+export type LeaveFlags = Flags<typeof leaveFlags>
 
 /** The node may have to copy large images to others first. */
 const leaveTimeoutMs = 3_600_000
 const stepEveryMs = 500
 const path = '/leave/drain'
 
-async function takeStep(context: CliContext, flags: Flags, body: DrainRequest): Promise<DrainReport> {
+async function takeStep(context: CliContext, flags: TargetFlags, body: DrainRequest): Promise<DrainReport> {
   const report = await askDaemon<DrainReport>(context, flags, { method: 'POST', path, body, timeoutMs: leaveTimeoutMs })
   const { obstacles = [], warnings = [] } = report
   if (obstacles.length > 0) throw nodeStays.make({ reasons: obstacles })
@@ -22,7 +34,12 @@ async function takeStep(context: CliContext, flags: Flags, body: DrainRequest): 
   return report
 }
 
-async function drain(context: CliContext, flags: Flags, checked: DrainReport, signal: AbortSignal): Promise<void> {
+async function drain(
+  context: CliContext,
+  flags: TargetFlags,
+  checked: DrainReport,
+  signal: AbortSignal,
+): Promise<void> {
   const say = news(context)
   let sinceMs = new Map<string, number>()
   for (let report = checked; ; await delay(stepEveryMs)) {
@@ -52,8 +69,8 @@ async function interruptibly(work: (signal: AbortSignal) => Promise<void>): Prom
 }
 
 /** Takes this machine out of its cluster. Throws SHOAL_NODE_STAYS, SHOAL_VOLUMES_STAY and the daemon's refusals. */
-export async function leaveCluster(context: CliContext, flags: Flags): Promise<void> {
-  const force = flags['force'] === true
+export async function leaveCluster(context: CliContext, flags: LeaveFlags): Promise<void> {
+  const force = flags.force === true
   const remove = async (): Promise<void> => {
     await askDaemon(context, flags, { method: 'POST', path: '/leave', body: { force }, timeoutMs: leaveTimeoutMs })
   }

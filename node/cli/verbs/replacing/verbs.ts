@@ -14,23 +14,18 @@ import {
   setAsideOf,
   type SetAsideSummary,
 } from '../../../copies/api.ts'
-import { confirmed } from '../../confirming.ts'
-import { askDaemon, targetFlags } from '../../target.ts'
-import type { CliContext, Flags, Verb } from '../../verb.ts'
+import { confirmed, yesFlag, type YesFlag } from '../../confirming.ts'
+import { targetFlags, type TargetFlags } from '../../remote/flags.ts'
+import { askDaemon } from '../../target.ts'
+import { type CliContext, defineVerb, jsonFlag, type Verb } from '../../verb.ts'
 import { noSuchCopy } from './errors.ts'
-import { awaitCopies, checkClaim, replaceVolumes, reportOf, type Wish } from './following.ts'
+import { awaitCopies, checkClaim, replaceVolumes, reportOf, toFlag, type Wish } from './following.ts'
 import { claimWords, describeCopies, peerWords, podWarnings } from './words.ts'
-
-const toFlag = [
-  '--to <peer>',
-  'the peer that gets the volume (default: one that fits its Pods, if possible one with a copy)',
-] as const
-const yesFlag = ['--yes', 'do not ask'] as const
 
 /** Says this, and answers whether the person agrees. */
 async function agrees(
   context: CliContext,
-  flags: Flags,
+  flags: YesFlag,
   lines: readonly string[],
   { command, word }: { readonly command: string; readonly word: string },
 ): Promise<boolean> {
@@ -40,8 +35,11 @@ async function agrees(
   return isAgreed
 }
 
-const siblingsOf = (context: CliContext, flags: Flags, { siblings }: ClaimReport): Promise<readonly ClaimReport[]> =>
-  Promise.all(siblings.map((claim) => reportOf(context, flags, claim)))
+const siblingsOf = (
+  context: CliContext,
+  flags: TargetFlags,
+  { siblings }: ClaimReport,
+): Promise<readonly ClaimReport[]> => Promise.all(siblings.map((claim) => reportOf(context, flags, claim)))
 
 /** The very copy that was shown, also if a newer one comes meanwhile. */
 const wishOf = (report: ClaimReport, choice: Choice): Wish => ({
@@ -49,12 +47,12 @@ const wishOf = (report: ClaimReport, choice: Choice): Wish => ({
   source: choice.kind === 'copy' ? choice.instant.id : (choice.volume.metadata.name ?? ''),
 })
 
-const volumeCopiesVerb: Verb = {
+const volumeCopiesVerb = defineVerb({
   usage: 'volume copies <claim>',
   summary: 'the copies of a claim, and its volumes that are set aside',
-  flags: [['--json', 'as JSON'], ...targetFlags],
+  flags: [jsonFlag, ...targetFlags],
   examples: ['shoal volume copies default/data-db-0'],
-  run: async (context, [claim = ''], flags) => {
+  run: async (context, [claim], flags) => {
     const report = await reportOf(context, flags, claim)
     const copies = claimInstants(report.claim, report.volumes).map(
       ({ id, at, bytes, volume, isDamaged, copies: all }) => ({
@@ -71,15 +69,13 @@ const volumeCopiesVerb: Verb = {
       peer: homeOf(one),
       since: setAsideAt(one),
     }))
-    for (const line of flags['json'] === true
-      ? [JSON.stringify({ copies, setAside }, null, 2)]
-      : describeCopies(report))
+    for (const line of flags.json === true ? [JSON.stringify({ copies, setAside }, null, 2)] : describeCopies(report))
       context.out(line)
     return 0
   },
-}
+})
 
-const volumeRecoverVerb: Verb = {
+const volumeRecoverVerb = defineVerb({
   usage: 'volume recover <claim>',
   summary: 'start a claim from its newest copy, or a chosen one; the volume that it has is set aside',
   changes: true,
@@ -90,9 +86,9 @@ const volumeRecoverVerb: Verb = {
     ...targetFlags,
   ],
   examples: ['shoal volume recover default/data-db-0', 'shoal volume recover default/data-db-0 --from 3f9a1c07b2de'],
-  run: async (context, [claim = ''], flags) => {
+  run: async (context, [claim], flags) => {
     const report = await reportOf(context, flags, claim)
-    const from = typeof flags['from'] === 'string' ? flags['from'] : undefined
+    const from = flags.from
     const choice = choiceOf(report.claim, report.volumes, from ?? newest)
     if (choice === undefined) throw noSuchCopy.make({ claim, source: from })
     const lines = [
@@ -120,15 +116,15 @@ const volumeRecoverVerb: Verb = {
     await replaceVolumes(context, flags, wishes)
     return 0
   },
-}
+})
 
-const volumeMoveVerb: Verb = {
+const volumeMoveVerb = defineVerb({
   usage: 'volume move <claim>',
   summary: 'move the volume of a claim to another peer, with all its data; its Pods stop only for the last changes',
   changes: true,
   flags: [toFlag, yesFlag, ...targetFlags],
   examples: ['shoal volume move default/data-db-0', 'shoal volume move default/data-db-0 --to beta'],
-  run: async (context, [claim = ''], flags) => {
+  run: async (context, [claim], flags) => {
     const report = await reportOf(context, flags, claim)
     const reports = [report, ...(await siblingsOf(context, flags, report))]
     for (const one of reports) context.out(claimWords(one))
@@ -143,15 +139,15 @@ const volumeMoveVerb: Verb = {
     await awaitCopies(context, flags, reports)
     return 0
   },
-}
+})
 
-const volumeCancelVerb: Verb = {
+const volumeCancelVerb = defineVerb({
   usage: 'volume cancel <claim>',
   summary: 'end a move or a recovery that has not finished; the claim keeps its volume',
   changes: true,
   flags: targetFlags,
   examples: ['shoal volume cancel default/data-db-0'],
-  run: async (context, [claim = ''], flags) => {
+  run: async (context, [claim], flags) => {
     checkClaim(claim)
     const { isCancelled } = await askDaemon<{ readonly isCancelled: boolean }>(context, flags, {
       method: 'POST',
@@ -161,15 +157,15 @@ const volumeCancelVerb: Verb = {
     context.out(isCancelled ? `${claim} keeps its volume.` : `${claim} is neither moving nor coming back.`)
     return 0
   },
-}
+})
 
-const volumeDiscardVerb: Verb = {
+const volumeDiscardVerb = defineVerb({
   usage: 'volume discard <volume>',
   summary: 'delete a volume that is set aside, with its data and its copies',
   changes: true,
   flags: [yesFlag, ...targetFlags],
   examples: ['shoal volume discard pvc-6e1f0c52-8a7b-4d0e-9c3f-2b5a7d9e1c44'],
-  run: async (context, [volume = ''], flags) => {
+  run: async (context, [volume], flags) => {
     const { setAside = [] } = await askDaemon<{ readonly setAside?: readonly SetAsideSummary[] }>(context, flags, {
       path: '/volumes',
     })
@@ -187,7 +183,7 @@ const volumeDiscardVerb: Verb = {
     )
     return 0
   },
-}
+})
 
 /** In the order of the help. */
 export const replacingVerbs: readonly Verb[] = [

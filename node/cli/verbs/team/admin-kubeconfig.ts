@@ -7,13 +7,14 @@ import { isPlainKubeconfig } from '../../adding/fetch-kubeconfig.ts'
 import { badKubeconfig } from '../../errors.ts'
 import type { KubeconfigAccess } from '../../kubeconfig.ts'
 import { wouldLockOut } from '../../remote/errors.ts'
+import type { TargetFlags } from '../../remote/flags.ts'
 import { askDaemon, findTarget } from '../../target.ts'
-import type { CliContext, Flags } from '../../verb.ts'
+import type { CliContext } from '../../verb.ts'
 
 /** A new admin kubeconfig, with the address by which this machine reaches the cluster. */
 export async function renewedKubeconfig(
   context: CliContext,
-  flags: Flags,
+  flags: TargetFlags,
   { server, serverName }: KubeconfigAccess,
 ): Promise<string> {
   const text = await askDaemon<string>(context, flags, { path: '/kubeconfig' })
@@ -23,7 +24,7 @@ export async function renewedKubeconfig(
 }
 
 /** Throws SHOAL_WOULD_LOCK_OUT if the command signs in with a certificate that this peer has issued. */
-export async function checkKeepsAccess(context: CliContext, flags: Flags, peer: string): Promise<void> {
+export async function checkKeepsAccess(context: CliContext, flags: TargetFlags, peer: string): Promise<void> {
   const certificate = (await findTarget(context, flags))?.certificate
   if (certificate === undefined) return
   const { peers } = await askDaemon<ClusterStatus>(context, flags, { path: '/status' })

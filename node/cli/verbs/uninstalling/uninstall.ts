@@ -5,7 +5,7 @@ import type { ClusterStatus } from '../../../base/control.ts'
 import { ShoalError } from '../../../base/errors.ts'
 import { daemonOptions } from '../../../config/options.ts'
 import { variablesInFile } from '../../../platform/outside/kept-settings.ts'
-import { confirmed } from '../../confirming.ts'
+import { confirmed, yesFlag } from '../../confirming.ts'
 import { badArgument } from '../../errors.ts'
 import { readYardConfig } from '../../machines/yard-process.ts'
 import { askDaemon, isUnanswered } from '../../target.ts'
@@ -19,9 +19,16 @@ import {
   removeService,
   stopNode,
 } from '../../uninstalling/removal.ts'
-import type { CliContext, Flags, Verb } from '../../verb.ts'
-import { leaveVerb } from '../cluster.ts'
-import { downVerb } from '../machine.ts'
+import { type CliContext, defineVerb, type Flags } from '../../verb.ts'
+import { down } from '../machine.ts'
+import { leaveCluster } from '../replacing/leaving.ts'
+
+const uninstallFlags = [
+  ['--purge', 'also delete the data: cluster state, volumes, images and options'],
+  ['--force', 'do not leave the cluster first, even if it loses its quorum or volumes'],
+  yesFlag,
+] as const
+type UninstallFlags = Flags<typeof uninstallFlags>
 
 /** Something to remove, and what the user is told before. */
 interface Step {
@@ -29,28 +36,33 @@ interface Step {
   readonly run: () => Promise<unknown>
 }
 
-async function nodesOfCluster(context: CliContext, flags: Flags, dataDirectory: string): Promise<Situation['nodes']> {
+async function nodesOfCluster(
+  context: CliContext,
+  flags: UninstallFlags,
+  dataDirectory: string,
+): Promise<Situation['nodes']> {
   if (!hasService() || !existsSync(join(dataDirectory, 'cluster.json'))) return []
   try {
-    const status = await askDaemon<ClusterStatus>(context, { 'data-dir': dataDirectory }, { path: '/status' })
+    const status = await askDaemon<ClusterStatus>(context, { dataDir: dataDirectory }, { path: '/status' })
     return status.removed ? [] : status.peers
   } catch (error) {
     // --force has to work with a daemon that is broken in any way.
-    if (isUnanswered(error) || flags['force'] === true) return undefined
+    if (isUnanswered(error) || flags.force === true) return undefined
     throw error
   }
 }
 
 async function leave(context: CliContext, dataDirectory: string): Promise<void> {
   try {
-    await leaveVerb.run(context, [], { 'data-dir': dataDirectory })
+    await leaveCluster(context, { dataDir: dataDirectory })
+    context.out('this peer has left the cluster')
   } catch (error) {
     throw error instanceof ShoalError ? cannotLeave.make({ reason: `${error.message}. ${error.remedy}` }, error) : error
   }
 }
 
-async function nodeStep(context: CliContext, flags: Flags): Promise<Step> {
-  const purges = flags['purge'] === true
+async function nodeStep(context: CliContext, flags: UninstallFlags): Promise<Step> {
+  const purges = flags.purge === true
   const configured = variablesInFile('/etc/default/shoal')['SHOAL_DATA_DIR'] || daemonOptions.dataDirectory.default
   const dataDirectory = existsSync(configured) ? realpathSync(configured) : configured
   await checkRemovable(dataDirectory, purges)
@@ -60,7 +72,7 @@ async function nodeStep(context: CliContext, flags: Flags): Promise<Step> {
     volumes: existsSync(volumeFolder) ? readdirSync(volumeFolder).filter((name) => !name.startsWith('.')) : [],
     dataDirectory,
     purges,
-    isForced: flags['force'] === true,
+    isForced: flags.force === true,
   })
   const run = async (): Promise<void> => {
     if (leaves) await leave(context, dataDirectory)
@@ -71,17 +83,17 @@ async function nodeStep(context: CliContext, flags: Flags): Promise<Step> {
   return { consequences: ["Shoal's services, Pods, network and program are removed.", ...consequences], run }
 }
 
-function localClusterSteps(context: CliContext, flags: Flags): readonly Step[] {
+function localClusterSteps(context: CliContext, flags: UninstallFlags): readonly Step[] {
   if (readYardConfig(context.home) === undefined) return []
-  const data = flags['purge'] === true ? 'DELETED' : 'kept'
+  const data = flags.purge === true ? 'DELETED' : 'kept'
   const consequences = [`The cluster of \`shoal up\` is stopped, and its data in ${context.home} is ${data}.`]
-  return [{ consequences, run: () => downVerb.run(context, [], flags) }]
+  return [{ consequences, run: () => down(context, flags.purge === true) }]
 }
 
 /** Empty if nothing is installed. */
-async function stepsFor(context: CliContext, flags: Flags, project: string): Promise<readonly Step[]> {
+async function stepsFor(context: CliContext, flags: UninstallFlags, project: string): Promise<readonly Step[]> {
   const isRoot = process.getuid?.() === 0
-  const isNode = hasService() || (flags['purge'] === true && hasServiceData())
+  const isNode = hasService() || (flags.purge === true && hasServiceData())
   const removesNode = isNode && isRoot
   // On a node, install.sh may have brought the copy that was then installed as the service.
   const folders = new Set([dirname(project), ...(removesNode ? ['/usr/local/lib/shoal'] : [])])
@@ -99,14 +111,10 @@ async function stepsFor(context: CliContext, flags: Flags, project: string): Pro
 }
 
 /** Never goes through a kubeconfig, and leaves kubeconfigs alone. */
-export const uninstallVerb: Verb = {
+export const uninstallVerb = defineVerb({
   usage: 'uninstall',
   summary: 'remove Shoal from this machine; a node leaves its cluster first, and data is kept unless --purge',
-  flags: [
-    ['--purge', 'also delete the data: cluster state, volumes, images and options'],
-    ['--force', 'do not leave the cluster first, even if it loses its quorum or volumes'],
-    ['--yes', 'do not ask for confirmation'],
-  ],
+  flags: uninstallFlags,
   examples: ['shoal uninstall', 'shoal uninstall --purge --yes'],
   run: async (context, _args, flags) => {
     const project = join(dirname(context.main), '..')
@@ -117,9 +125,9 @@ export const uninstallVerb: Verb = {
       return 0
     }
     for (const line of steps.flatMap(({ consequences }) => consequences)) context.out(line)
-    if (!(await confirmed(flags, 'uninstall', flags['purge'] === true ? 'purge' : 'uninstall'))) return 1
+    if (!(await confirmed(flags, 'uninstall', flags.purge === true ? 'purge' : 'uninstall'))) return 1
     for (const step of steps) await step.run()
     context.out('Shoal is uninstalled')
     return 0
   },
-}
+})

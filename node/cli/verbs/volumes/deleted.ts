@@ -1,18 +1,19 @@
 // The verbs about the data that peers keep of deleted volumes, for `shoal undo`: to see it, and to delete it for good.
 import type { DeletedVolumeStatus } from '../../../base/volume-status.ts'
 import { shortDuration } from '../../../objects/times.ts'
-import { confirmed } from '../../confirming.ts'
+import { confirmed, yesFlag } from '../../confirming.ts'
 import { badArgument } from '../../errors.ts'
+import { targetFlags, type TargetFlags } from '../../remote/flags.ts'
 import { table } from '../../table.ts'
-import { askDaemon, targetFlags } from '../../target.ts'
-import type { CliContext, Flags, Verb } from '../../verb.ts'
+import { askDaemon } from '../../target.ts'
+import { type CliContext, defineVerb, jsonFlag } from '../../verb.ts'
 import { countWords, sizeCell } from '../../volume-words.ts'
 
 const nothingKept = 'No data of deleted volumes is kept.'
 const purgeWarning =
   'This data is deleted for good: `shoal undo` then brings these claims back empty, or from their copies, which stay for three more days.'
 
-async function deletedOf(context: CliContext, flags: Flags): Promise<readonly DeletedVolumeStatus[]> {
+async function deletedOf(context: CliContext, flags: TargetFlags): Promise<readonly DeletedVolumeStatus[]> {
   return (
     await askDaemon<{ readonly deleted: readonly DeletedVolumeStatus[] }>(context, flags, { path: '/volumes/deleted' })
   ).deleted
@@ -36,14 +37,14 @@ function meant(deleted: readonly DeletedVolumeStatus[], what: string): readonly 
   )
 }
 
-export const volumeDeletedVerb: Verb = {
+export const volumeDeletedVerb = defineVerb({
   usage: 'volume deleted',
   summary: 'the data of deleted claims that `shoal undo` can still bring back',
-  flags: [['--json', 'as JSON'], ...targetFlags],
+  flags: [jsonFlag, ...targetFlags],
   examples: ['shoal volume deleted'],
   run: async (context, _args, flags) => {
     const deleted = await deletedOf(context, flags)
-    if (flags['json'] === true) context.out(JSON.stringify(deleted, null, 2))
+    if (flags.json === true) context.out(JSON.stringify(deleted, null, 2))
     else if (deleted.length === 0) context.out(nothingKept)
     else
       for (const line of [
@@ -54,16 +55,16 @@ export const volumeDeletedVerb: Verb = {
         context.out(line)
     return 0
   },
-}
+})
 
-export const volumePurgeVerb: Verb = {
+export const volumePurgeVerb = defineVerb({
   usage: 'volume purge [claim]',
   summary: 'delete for good what is kept of a deleted claim or volume, or of all claims of a namespace (shop/)',
   changes: true,
-  flags: [['--all', 'of all deleted claims'], ['--yes', 'do not ask'], ...targetFlags],
+  flags: [['--all', 'of all deleted claims'], yesFlag, ...targetFlags],
   examples: ['shoal volume purge shop/data-db-0', 'shoal volume purge shop/', 'shoal volume purge --all'],
   run: async (context, [what], flags) => {
-    if ((what === undefined) !== (flags['all'] === true))
+    if ((what === undefined) !== (flags.all === true))
       throw badArgument.make({ argument: what ?? 'volume purge', expected: 'either <namespace>/<claim> or --all' })
     const deleted = await deletedOf(context, flags)
     const doomed = what === undefined ? deleted : meant(deleted, what)
@@ -90,4 +91,4 @@ export const volumePurgeVerb: Verb = {
     }
     return 0
   },
-}
+})

@@ -3,16 +3,26 @@ import { someOf } from '../../../base/many.ts'
 import { accessLogPath, maxAccessLogLines } from '../../../ingress/model/traffic/paths.ts'
 import { numberIn, objectsIn, stringIn, stringsIn } from '../../../objects/access.ts'
 import type { JsonObject } from '../../../objects/json.ts'
-import { clusterFlags } from '../../kube-client.ts'
 import { pastTime } from '../../past-time.ts'
+import { clusterFlags } from '../../remote/flags.ts'
 import { table } from '../../table.ts'
-import { integerFlag, type Verb } from '../../verb.ts'
+import { defineVerb, type Flags, integerFlag } from '../../verb.ts'
 import { connected, type Running } from '../team/run.ts'
 
 const defaultTail = 100
 const heading = ['TIME', 'CLIENT', 'STATUS', 'BYTES', 'DURATION', 'REQUEST']
 const noEntries =
   'No logged request matches. To log requests, set x-shoal.access_log or the annotation shoal.dev/access-log to true.'
+
+const accessLogFlags = [
+  ['-n, --namespace <name>', 'the namespace or project (default: all)'],
+  ['--since <time>', 'a duration (90m, 2d) or a time (14:05, 2026-01-31)'],
+  ['--until <time>', 'the same for the end'],
+  ['--tail <n>', `the number of requests (default: ${defaultTail}; with --since, the maximum of ${maxAccessLogLines})`],
+  ['--json', 'print all fields, one request per line'],
+  ...clusterFlags,
+] as const
+type Query = Running<readonly [host?: string], Flags<typeof accessLogFlags>>
 
 /** Visitors choose these texts, and must not control the terminal. The escapes are valid in JSON too. */
 const escaped = (text: string): string =>
@@ -27,23 +37,23 @@ const cellsOf = (entry: JsonObject): readonly string[] => [
   `${stringIn(entry, 'method')} ${stringIn(entry, 'host')}${stringIn(entry, 'path')}`,
 ]
 
-function queryOf({ connection, args: [host = ''], flags }: Running, tail: number): string {
+function queryOf({ connection, args: [host = ''], flags }: Query, tail: number): string {
   const query = new URLSearchParams({ host: host.toLowerCase(), tail: String(tail) })
-  if (typeof flags['namespace'] === 'string') query.set('namespace', flags['namespace'])
-  for (const flag of ['since', 'until']) {
+  if (flags.namespace !== undefined) query.set('namespace', flags.namespace)
+  for (const flag of ['since', 'until'] as const) {
     const text = flags[flag]
-    if (typeof text !== 'string') continue
+    if (text === undefined) continue
     query.set(`${flag}Ms`, String(Math.max(0, Math.floor(pastTime(text, connection.clock.wallMs(), flag)))))
   }
   return query.toString()
 }
 
-async function printAccessLog(running: Running): Promise<boolean> {
+async function printAccessLog(running: Query): Promise<boolean> {
   const { context, connection, flags } = running
   const tail = integerFlag(
     flags,
     'tail',
-    flags['since'] === undefined ? defaultTail : maxAccessLogLines,
+    flags.since === undefined ? defaultTail : maxAccessLogLines,
     1,
     maxAccessLogLines,
   )
@@ -51,7 +61,7 @@ async function printAccessLog(running: Running): Promise<boolean> {
   const answer = await askNewPath(connection.transport, `${accessLogPath}?${queryOf(running, tail)}`, 'access log')
   const entries = objectsIn(answer, 'items')
   const lines =
-    flags['json'] === true ? entries.map((entry) => JSON.stringify(entry)) : table([heading, ...entries.map(cellsOf)])
+    flags.json === true ? entries.map((entry) => JSON.stringify(entry)) : table([heading, ...entries.map(cellsOf)])
   if (entries.length === 0) context.err(noEntries)
   else context.out(lines.map(escaped).join('\n'))
   if (entries.length === maxAccessLogLines)
@@ -63,20 +73,10 @@ async function printAccessLog(running: Running): Promise<boolean> {
 }
 
 /** The command. It exits with status 1 if a node did not answer. */
-export const accessLogVerb: Verb = {
+export const accessLogVerb = defineVerb({
   usage: 'access-log [host]',
   summary: 'show the logged requests to Ingresses and Gateways, from all nodes',
-  flags: [
-    ['-n, --namespace <name>', 'the namespace or project (default: all)'],
-    ['--since <time>', 'a duration (90m, 2d) or a time (14:05, 2026-01-31)'],
-    ['--until <time>', 'the same for the end'],
-    [
-      '--tail <n>',
-      `the number of requests (default: ${defaultTail}; with --since, the maximum of ${maxAccessLogLines})`,
-    ],
-    ['--json', 'print all fields, one request per line'],
-    ...clusterFlags,
-  ],
+  flags: accessLogFlags,
   examples: ['shoal access-log shop.example.org', 'shoal access-log -n shop --since 12h --until 11h --json'],
   run: connected(printAccessLog),
-}
+})

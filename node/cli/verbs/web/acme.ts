@@ -6,14 +6,15 @@ import { type HostCertificate, hostCertificates, problemText } from '../../../ac
 import { anew, settingsIn, setUpAccount, writeSettings } from '../../acme/account.ts'
 import { noAccount } from '../../acme/errors.ts'
 import { accountFlags, authorityFlags } from '../../acme/settings.ts'
-import { confirmed } from '../../confirming.ts'
-import { clusterFlags, withClient } from '../../kube-client.ts'
+import { confirmed, yesFlag } from '../../confirming.ts'
+import { withClient } from '../../kube-client.ts'
+import { clusterFlags } from '../../remote/flags.ts'
 import { table } from '../../table.ts'
-import type { Verb } from '../../verb.ts'
+import { defineVerb, jsonFlag, type Verb } from '../../verb.ts'
 
 const ownObjects = { namespace: acmeNamespace, labelSelector: acmeLabel }
 
-const setupVerb: Verb = {
+const setupVerb = defineVerb({
   usage: 'acme setup',
   summary: 'make or change the account by which hosts get their certificates',
   changes: true,
@@ -22,11 +23,11 @@ const setupVerb: Verb = {
     'shoal acme setup --email you@example.org',
     'shoal acme setup --directory https://ca.example.org/acme/directory --ca root.pem',
   ],
-  run: async (context, _args, flags, lists) => {
-    await withClient(context, flags, (client) => setUpAccount(context, client, flags, lists))
+  run: async (context, _args, flags) => {
+    await withClient(context, flags, (client) => setUpAccount(context, client, flags))
     return 0
   },
-}
+})
 
 function certificateLines(certificates: readonly HostCertificate[]): readonly string[] {
   if (certificates.length === 0) return ['No host of an Ingress or a Gateway wants a certificate.']
@@ -40,10 +41,10 @@ function certificateLines(certificates: readonly HostCertificate[]): readonly st
   return table([['HOST', 'STATE', 'EXPIRES', 'RENEWAL', 'SECRET'], ...rows])
 }
 
-const statusVerb: Verb = {
+const statusVerb = defineVerb({
   usage: 'acme status',
   summary: 'the account, its certificates, and what stands in their way',
-  flags: [['--json', 'as JSON'], ...clusterFlags],
+  flags: [jsonFlag, ...clusterFlags],
   examples: ['shoal acme status'],
   run: (context, _args, flags) =>
     withClient(context, flags, async (client) => {
@@ -56,7 +57,7 @@ const statusVerb: Verb = {
         readAccountStatus(items.find(({ metadata }) => metadata.name === accountName)) ?? {}
       const { directory, email, profile, dnsServers, publicAddresses } = settings
       const certificates = hostCertificates(items, Date.now()).toSorted((a, b) => a.host.localeCompare(b.host))
-      if (flags['json'] === true) {
+      if (flags.json === true) {
         context.out(
           JSON.stringify(
             { account: { directory, url, email, terms, profile, dnsServers, publicAddresses, problem }, certificates },
@@ -86,9 +87,9 @@ const statusVerb: Verb = {
       context.out(paragraphs.map((lines) => lines.join('\n')).join('\n\n'))
       return 0
     }),
-}
+})
 
-const retryVerb: Verb = {
+const retryVerb = defineVerb({
   usage: 'acme retry',
   summary: 'try failed orders again now, after you have mended their cause',
   changes: true,
@@ -104,13 +105,13 @@ const retryVerb: Verb = {
       )
       return 0
     }),
-}
+})
 
-const removeVerb: Verb = {
+const removeVerb = defineVerb({
   usage: 'acme remove',
   summary: 'forget the account and its key; certificates stay, and are not renewed',
   changes: true,
-  flags: [['--yes', 'do not ask'], ...clusterFlags],
+  flags: [yesFlag, ...clusterFlags],
   examples: ['shoal acme remove'],
   run: (context, _args, flags) =>
     withClient(context, flags, async (client) => {
@@ -125,7 +126,7 @@ const removeVerb: Verb = {
       context.out('The account is removed.')
       return 0
     }),
-}
+})
 
 /** In the order of the help. */
 export const acmeVerbs: readonly Verb[] = [setupVerb, statusVerb, retryVerb, removeVerb]

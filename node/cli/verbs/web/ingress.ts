@@ -17,10 +17,23 @@ import {
 import { addresses } from '../../../ingress/model/ingress/values.ts'
 import { alsoServesAnnotation, isOwnIngress, ownIngressClass } from '../../../objects/services/ingress-class.ts'
 import { badArgument } from '../../errors.ts'
-import { clusterFlags, transportOptionsOf, withClient } from '../../kube-client.ts'
+import { transportOptionsOf, withClient } from '../../kube-client.ts'
 import { type KubeconfigAccess, parseKubeconfig } from '../../kubeconfig.ts'
+import { clusterFlags } from '../../remote/flags.ts'
 import { table } from '../../table.ts'
-import type { Flags, Verb } from '../../verb.ts'
+import { defineVerb, type Flags } from '../../verb.ts'
+
+const ingressFlags = [
+  ['--also-serve <classes>', 'serve the Ingresses of these classes too, such as nginx; or none'],
+  [
+    '--trusted-proxies <networks>',
+    'load balancers before the peers that may say who the client is, with commas between; or none',
+  ],
+  ['--proxy-protocol <on|off>', 'they say it by the PROXY protocol, and not by X-Forwarded-For'],
+  ['--dry-run', 'show what would follow, and change nothing'],
+  ...clusterFlags,
+] as const
+type IngressFlags = Flags<typeof ingressFlags>
 
 /** What is not honoured of one Ingress. */
 interface Finding {
@@ -74,19 +87,17 @@ export async function closedRoutesAt(kubeconfig: string | KubeconfigAccess): Pro
 }
 
 const annotationsOfFlags = [
-  ['also-serve', alsoServesAnnotation],
-  ['trusted-proxies', trustedProxiesAnnotation],
-  ['proxy-protocol', proxyProtocolAnnotation],
+  ['alsoServe', alsoServesAnnotation],
+  ['trustedProxies', trustedProxiesAnnotation],
+  ['proxyProtocol', proxyProtocolAnnotation],
 ] as const
 
 /** The annotations that the flags set; null takes one away. */
-function changesOf(flags: Flags): { readonly [key: string]: string | null } {
+function changesOf(flags: IngressFlags): { readonly [key: string]: string | null } {
   return Object.fromEntries(
     annotationsOfFlags.flatMap(([flag, key]) => {
       const value = flags[flag]
-      return typeof value === 'string'
-        ? [[key, value === 'none' || value === 'off' || value === '' ? null : value]]
-        : []
+      return value !== undefined ? [[key, value === 'none' || value === 'off' || value === '' ? null : value]] : []
     }),
   )
 }
@@ -115,21 +126,12 @@ function settingLines(own: IngressClass): readonly string[] {
   ])
 }
 
-export const ingressVerb: Verb = {
+export const ingressVerb = defineVerb({
   usage: 'ingress',
   summary:
     'show or change what holds for the proxy of Ingresses and Gateways, and name the annotations that it does not honour',
   changes: (flags) => Object.keys(changesOf(flags)).length > 0,
-  flags: [
-    ['--also-serve <classes>', 'serve the Ingresses of these classes too, such as nginx; or none'],
-    [
-      '--trusted-proxies <networks>',
-      'load balancers before the peers that may say who the client is, with commas between; or none',
-    ],
-    ['--proxy-protocol <on|off>', 'they say it by the PROXY protocol, and not by X-Forwarded-For'],
-    ['--dry-run', 'show what would follow, and change nothing'],
-    ...clusterFlags,
-  ],
+  flags: ingressFlags,
   examples: [
     'shoal ingress',
     'shoal ingress --also-serve nginx --dry-run',
@@ -139,7 +141,7 @@ export const ingressVerb: Verb = {
     withClient(context, flags, async (client) => {
       const resource = client.resource(ingressClasses)
       const annotations = changesOf(flags)
-      const isDry = flags['dry-run'] === true
+      const isDry = flags.dryRun === true
       const own = changed(await resource.get(ownIngressClass), annotations)
       if (!isDry && Object.keys(annotations).length > 0)
         await resource.patch(ownIngressClass, undefined, { metadata: { annotations } })
@@ -151,4 +153,4 @@ export const ingressVerb: Verb = {
       context.out([...settingLines(own), '', ...lines, summary].join('\n'))
       return 0
     }),
-}
+})

@@ -4,13 +4,12 @@ import { X509Certificate } from 'node:crypto'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { settingsFrom } from '../../../../node/cli/acme/settings.ts'
-import type { Flags } from '../../../../node/cli/verb.ts'
+import { type AcmeFlags, settingsFrom } from '../../../../node/cli/acme/settings.ts'
 import { createAuthority } from '../../../../node/identity/ca.ts'
 import { type AccountSettings, letsEncrypt, readSettings, settingsSecret } from '../../../../node/acme/model/account.ts'
 
-const from = (flags: Flags, before?: AccountSettings, environment = {}): AccountSettings =>
-  settingsFrom({ environment }, flags, {}, before)
+const from = (flags: AcmeFlags, before?: AccountSettings, environment = {}): AccountSettings =>
+  settingsFrom({ environment }, flags, before)
 
 describe('cli / acme / settings', () => {
   const folder = mkdtempSync(join(tmpdir(), 'shoal-acme-'))
@@ -26,7 +25,7 @@ describe('cli / acme / settings', () => {
 
   it('keeps what is not named, but gives another authority neither the agreement nor the secrets of the last', () => {
     const before = {
-      ...from({ email: 'a@example.test', 'eab-key-id': 'id', 'eab-hmac-key': 'key', profile: 'short' }),
+      ...from({ email: 'a@example.test', eabKeyId: 'id', eabHmacKey: 'key', profile: 'short' }),
       agreedTerms: 'terms',
     }
     deepEqual(from({ profile: '' }, before), { ...before, profile: '' })
@@ -37,9 +36,9 @@ describe('cli / acme / settings', () => {
     const bad = [
       { email: 'me' },
       { directory: 'http://ca.test/' },
-      { 'dns-server': 'dns.test' },
-      { 'public-address': 'http://a.test' },
-      { 'eab-key-id': 'id' },
+      { dnsServer: ['dns.test'] },
+      { publicAddress: ['http://a.test'] },
+      { eabKeyId: 'id' },
       { ca: join(folder, 'none') },
     ]
     for (const flags of bad) throws(() => from(flags), { code: 'SHOAL_BAD_ARGUMENT' })

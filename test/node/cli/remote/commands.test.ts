@@ -164,7 +164,7 @@ describe('cli / remote / commands', function () {
     equal(isRemote(context, {}, true), false)
     equal(isRemote(context, { context: 'test' }, true), true)
     equal(isRemote(context, {}, false), true)
-    equal(isRemote(context, { 'data-dir': '/data' }, false), false)
+    equal(isRemote(context, { dataDir: '/data' }, false), false)
     equal(isRemote({ ...context, environment: { HOME: command.directory } }, {}, false), false)
     match(await refusalOf('status --data-dir /data'), /only one of the two/)
     await command.end()
