@@ -3,7 +3,7 @@
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { instrument, type Mutant } from './operators.ts'
-import { root } from './sandbox.ts'
+import { type Machine, root } from './sandbox.ts'
 
 /** Files are named by glob patterns. */
 export interface Area {
@@ -11,6 +11,7 @@ export interface Area {
   /** Names of functions may follow a file, if only those are guards. `[NAME]:TEXT` selects code with that text. */
   readonly sources: readonly string[]
   readonly tests: readonly string[]
+  readonly machine?: Machine
 }
 
 /** The code that deletes, replaces or vouches for users' data, or lets somebody in. */
@@ -37,8 +38,22 @@ export const areas: readonly Area[] = [
   { name: 'containerd', sources: ['node/containerd/plan.ts'], tests: ['test/node/containerd/plan.test.ts'] },
   {
     name: 'dns',
-    sources: ['node/public-dns/providers/read-back.ts'],
-    tests: ['test/node/public-dns/read-back.test.ts'],
+    sources: [
+      'node/public-dns/{record-plan,providers/read-back}.ts',
+      'node/public-dns/host-plan.ts leftAlone entryOf planHosts',
+      'node/public-dns/model/settings.ts isAllowed isAssigned',
+    ],
+    tests: ['test/node/public-dns/{plans,read-back}.test.ts'],
+  },
+  {
+    name: 'rollback',
+    sources: ['node/deploy/history/plan.ts'],
+    tests: ['test/node/deploy/history/plan.test.ts'],
+  },
+  {
+    name: 'log-archive',
+    sources: ['node/kubelet/logs/{archive,keeper,record,retention}.ts'],
+    tests: ['test/node/kubelet/logs/{keeper,retention}.test.ts'],
   },
   {
     name: 'moves',

@@ -1,7 +1,7 @@
 // Tries mutants against test files: measures what each test covers, and then gets a verdict on each mutant.
 import { digestOf, type Entry, record } from './history.ts'
 import type { Mutant } from './operators.ts'
-import { Sandbox } from './sandbox.ts'
+import { type Machine, Sandbox } from './sandbox.ts'
 import type { TestName } from './types.ts'
 import { controlTimeoutMs, type Coverage, judge, type Verdict } from './verdict.ts'
 
@@ -27,6 +27,7 @@ export async function runCampaign(
   mutants: readonly Mutant[],
   testFiles: readonly string[],
   history: ReadonlyMap<string, Entry>,
+  machine: Machine | undefined,
 ): Promise<ReadonlyMap<string, Verdict | undefined>> {
   const verdicts = new Map(mutants.map(({ id }) => [id, history.get(id)?.verdict]))
   const digests = new Map(testFiles.map((file) => [file, digestOf(file)]))
@@ -34,8 +35,8 @@ export async function runCampaign(
     history.get(id)?.survived.includes(digests.get(file) ?? '') !== true
   const open = mutants.filter(({ id }) => isAlive(verdicts.get(id)))
   const sources = [...new Set(open.map(({ file }) => file))]
-  const measuring = new Sandbox(sources, 'coverage')
-  const mutating = new Sandbox(sources, 'mutants')
+  const measuring = new Sandbox(sources, 'coverage', machine)
+  const mutating = new Sandbox(sources, 'mutants', machine)
   try {
     const coverage: Coverage[] = []
     for (const file of testFiles) {

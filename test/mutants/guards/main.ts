@@ -25,7 +25,8 @@ async function check(area: Area): Promise<boolean> {
   const chosen = all.filter(({ id }) => id.includes(flags.only ?? ''))
   if (chosen.length === 0) return true
   const tried = chosen.filter(({ id }) => flags.accepted === true || !isAccepted(id))
-  const verdicts = await runCampaign(tried, filesOf(area.tests), flags.survivors === true ? readHistory() : new Map())
+  const history = flags.survivors === true ? readHistory() : new Map()
+  const verdicts = await runCampaign(tried, filesOf(area.tests), history, area.machine)
 
   const alive = chosen.filter(({ id }) => isAlive(verdicts.get(id)))
   const survivors = alive.filter(({ id }) => !isAccepted(id))

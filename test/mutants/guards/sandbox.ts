@@ -1,7 +1,7 @@
 // Runs trials in a worker process under bubblewrap. A mutant may delete the wrong files or signal the wrong process, so
 // the worker can write only to a /tmp of its own, and sees no other process and no network but its own loopback.
 import { type ChildProcess, spawn } from 'node:child_process'
-import { mkdirSync } from 'node:fs'
+import { existsSync, mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Result, Trial, TrialRunner } from './types.ts'
 
@@ -12,9 +12,26 @@ const compileCache = join(root, '.cache/mutants/compile')
 const loadTimeoutMs = 300_000
 const maxErrorChars = 2000
 
-/** The arguments of `bwrap` before the command. */
-export const isolation = [
-  ...['--ro-bind', '/', '/', '--dev', '/dev', '--proc', '/proc', '--remount-ro', '/proc'],
+/** This folder exists only on an `empty` machine. */
+export const emptyMachineMark = '/empty-machine'
+
+/** What the worker sees of this machine, as arguments of `bwrap`. */
+const machines = {
+  readOnly: ['--ro-bind', '/', '/'],
+  /** Only its programs. The worker is root, and whatever it writes to /etc, /opt or /var stays in memory. */
+  empty: [
+    ...['/usr', '/bin', '/sbin', '/lib', '/lib64'].flatMap((path) => ['--ro-bind-try', path, path]),
+    ...['/usr/local', '/usr/lib/systemd'].filter(existsSync).flatMap((path) => ['--tmpfs', path]),
+    ...['--ro-bind', process.execPath, process.execPath, '--dir', emptyMachineMark],
+    ...(process.getuid?.() === 0 ? [] : ['--unshare-user', '--uid', '0']),
+  ],
+}
+
+/** `empty` is for tests that install and remove system files. */
+export type Machine = keyof typeof machines
+
+const isolation = [
+  ...['--dev', '/dev', '--proc', '/proc', '--remount-ro', '/proc'],
   ...['--tmpfs', '/tmp', '--tmpfs', '/run', '--setenv', 'TMPDIR', '/tmp'],
   // Once more, since it may lie in /tmp.
   ...['--ro-bind', root, root, '--chdir', root],
@@ -42,12 +59,14 @@ const aborted = (outcome: Result['outcome'], message: string): Result => ({
 export class Sandbox implements TrialRunner {
   readonly #sources: readonly string[]
   readonly #purpose: 'coverage' | 'mutants'
+  readonly #machine: Machine
   #worker: Worker | undefined
 
   /** A sandbox for `coverage` runs no mutants, and may therefore write the compile cache. */
-  constructor(sources: readonly string[], purpose: 'coverage' | 'mutants') {
+  constructor(sources: readonly string[], purpose: 'coverage' | 'mutants', machine: Machine = 'readOnly') {
     this.#sources = sources
     this.#purpose = purpose
+    this.#machine = machine
   }
 
   /** Loads a test file, and returns the titles of its tests. */
@@ -88,7 +107,7 @@ export class Sandbox implements TrialRunner {
     mkdirSync(compileCache, { recursive: true })
     const writable = this.#purpose === 'coverage' ? ['--bind', compileCache, compileCache] : []
     const command = [process.execPath, '--no-warnings', join(import.meta.dirname, 'worker.ts'), ...this.#sources]
-    const child = spawn('bwrap', [...isolation, ...writable, ...command], {
+    const child = spawn('bwrap', [...machines[this.#machine], ...isolation, ...writable, ...command], {
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
       env: { ...process.env, NODE_COMPILE_CACHE: compileCache },
     })

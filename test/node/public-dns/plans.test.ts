@@ -3,11 +3,11 @@ import { deepEqual, equal, ok } from 'node:assert/strict'
 import fc from 'fast-check'
 import type { Node } from '../../../node/objects/generated/core-v1.ts'
 import { planHosts, type ServedHost } from '../../../node/public-dns/host-plan.ts'
-import { maxHosts, maxNodes, outageMemoryMs } from '../../../node/public-dns/limits.ts'
-import { type DnsSettings, readDnsSettings } from '../../../node/public-dns/model/settings.ts'
+import { maxHosts, maxNodes, outageMemoryMs, unusedHostMs } from '../../../node/public-dns/limits.ts'
+import { type DnsSettings, isAssigned, readDnsSettings } from '../../../node/public-dns/model/settings.ts'
 import { type HostEntry, type NodeEntry, servingAddresses } from '../../../node/public-dns/model/status.ts'
 import { type DeclaredAddresses, planNodes, replaceableNodes } from '../../../node/public-dns/node-plan.ts'
-import { planRecords } from '../../../node/public-dns/record-plan.ts'
+import { namesToRead, planRecords } from '../../../node/public-dns/record-plan.ts'
 import type { DnsRecord } from '../../../node/public-dns/types.ts'
 import { nodeAt } from '../../support/public-dns/nodes.ts'
 
@@ -118,6 +118,28 @@ describe('public DNS / hosts', () => {
     ok(entries.some(({ problem }) => problem?.reason === 'DnsTooManyHosts'))
   })
 
+  it('remembers a host that is no longer served only while it has records in the domains', () => {
+    const before = [managed, { ...pending, host: `new.${zone}` }, { ...managed, host: 'example.net' }]
+    deepEqual(planHosts(before, [served('example.com')], [zone], 7), [
+      { ...managed, adopt: undefined, unusedSinceMs: 7 },
+    ])
+    deepEqual(planHosts(before, [served(host)], [zone], 7), [{ ...managed, unusedSinceMs: undefined }])
+  })
+
+  it('plans a host anew when its annotation changes, unless it opts out and has no records', () => {
+    const stateOf = (before: HostEntry, annotation: string) =>
+      planHosts([before], [served(host, annotation)], [zone], 0)[0]?.state
+    deepEqual(
+      [stateOf(managed, 'private'), stateOf(managed, 'false'), stateOf(pending, 'false')],
+      ['pending', 'pending', 'unmanaged'],
+    )
+  })
+
+  it('does not report hosts that opt out as too many', () => {
+    const many = Array.from({ length: maxHosts + 1 }, (_, index) => served(`a${index}.${zone}`, 'false'))
+    ok(planHosts([], many, [zone], 0).every(({ problem }) => problem === undefined))
+  })
+
   it('another namespace inherits neither a host nor its adoption', () => {
     const [entry] = planHosts([{ ...managed, namespace: 'blog', adopt: true }], [served(host)], [zone], 0)
     deepEqual([entry?.state, entry?.adopt], ['pending', undefined])
@@ -140,7 +162,7 @@ describe('public DNS / records', () => {
       zone,
       settings,
       records,
-      hosts: [entry],
+      hosts: [{ ...managed, host: `www.${zone}`, addresses: [elsewhere] }, entry],
       nodes: entriesOf(nodes),
       nowMs: 0,
     })
@@ -204,5 +226,116 @@ describe('public DNS / records', () => {
       }
     })
     fc.assert(property, { seed: 1, numRuns: 500 })
+  })
+
+  /** The changes in their order, then the state and the problem. */
+  function outcome(...args: Parameters<typeof plan>): readonly string[] {
+    const { changes, after } = plan(...args)
+    const lines = changes.map(({ action, record }) => `${action} ${record.type} ${record.value}`)
+    return [...lines, after.state, ...(after.problem === undefined ? [] : [after.problem.reason])]
+  }
+  const published = [marker, address(first), address(second)]
+  const claiming = [`add TXT ${marker.value}`, `add A ${first}`, `add A ${second}`, 'managed']
+  const alias = (value: string): DnsRecord => ({ name: host, type: 'CNAME', value })
+  const mail: DnsRecord = { name: host, type: 'MX', value: 'mx.example.net' }
+  const ofOtherCluster = { ...marker, value: 'shoal-v1-cluster=two' }
+
+  it('an adoption replaces the records that are there, and none that are added later', () => {
+    const adopting: HostEntry = { ...pending, adopt: true }
+    const records = [ofOtherCluster, mail, alias('example.net'), address(elsewhere)]
+    deepEqual(outcome(adopting, records), [
+      `add TXT ${marker.value}`,
+      `delete TXT ${ofOtherCluster.value}`,
+      'delete CNAME example.net',
+      `add A ${first}`,
+      `add A ${second}`,
+      `delete A ${elsewhere}`,
+      'managed',
+    ])
+    deepEqual(outcome(plan(adopting, records).after, [...published, address(elsewhere)]), [
+      'managed',
+      'DnsForeignRecord',
+    ])
+  })
+
+  it('an adoption that finds no node does not wait for later records', () => {
+    for (const records of [published, [address(elsewhere)]])
+      equal(plan({ ...managed, adopt: true }, records, {}, pair(false, false)).after.adopt, undefined)
+  })
+
+  it('leaves the records of people and of other clusters alone, and says whose they are', () => {
+    deepEqual(outcome(managed, [ofOtherCluster, address(first)]), ['unmanaged', 'DnsOtherCluster'])
+    deepEqual(outcome(pending, [address(first)]), ['unmanaged', 'DnsManualRecord'])
+    deepEqual(outcome(pending, [alias(`www.${zone}`)]), ['unmanaged'])
+    deepEqual(outcome(pending, [address(lan)], {}, [nodeAt('a', [first, lan])]), ['unmanaged', 'DnsManualRecord'])
+    deepEqual(plan({ ...managed, addresses: [first] }, published).after.addresses, [first])
+  })
+
+  it('takes a free name, whatever else the zone has', () => {
+    const others: readonly DnsRecord[] = [
+      { ...ofOtherCluster, name: `_shoal.www.${zone}` },
+      { ...marker, value: 'a note' },
+      { name: host, type: 'TXT', value: 'v=spf1 -all' },
+      { ...mail, name: zone },
+      address(first, `*.${zone}`),
+    ]
+    deepEqual(outcome(pending, others), claiming)
+    const deep = { ...pending, host: `api.${host}` }
+    deepEqual(outcome(deep, []), claiming)
+    deepEqual(outcome(deep, [address(first, `*.${host}`), address(elsewhere, `*.${zone}`)]), claiming)
+  })
+
+  it('takes a wildcard only by assignment, and nothing outside the domains', () => {
+    deepEqual(outcome({ ...pending, host: `*.${zone}` }, []), ['unmanaged', 'DnsNotAssigned'])
+    equal(isAssigned(host, 'shop', { ...readDnsSettings(undefined), assignments: new Map([[host, 'shop']]) }), false)
+    deepEqual(
+      new Set(namesToRead(host, zone)),
+      new Set([zone, host, marker.name, `*.${zone}`, `_shoal-wildcard.${zone}`]),
+    )
+  })
+
+  it('keeps its consent only while the host is managed and marked', () => {
+    deepEqual(outcome(managed, [...published, mail]), ['managed'])
+    deepEqual(outcome(managed, [mail]), ['unmanaged', 'DnsNotAssigned'])
+    deepEqual(outcome(pending, [...published, mail]), ['unmanaged', 'DnsNotAssigned'])
+  })
+
+  it('follows the nodes, also when only the marker is left of an earlier setup', () => {
+    for (const entry of [managed, pending])
+      deepEqual(outcome(entry, published, {}, pair(true, false)), [`delete A ${second}`, 'managed'])
+    deepEqual(outcome(managed, [marker, address(first)], {}, [nodeAt('b', ['2001:db8::2'])]), [
+      'add AAAA 2001:db8::2',
+      `delete A ${first}`,
+      'managed',
+    ])
+  })
+
+  it('publishes a LAN address if the host is private or has no public one', () => {
+    const box = [nodeAt('box', [lan])]
+    deepEqual(plan(pending, [], {}, box).after.addresses, [lan])
+    deepEqual(plan({ ...managed, scope: 'private' }, published, {}, box).after.addresses, [lan])
+  })
+
+  it('changes nothing while no node serves', () => {
+    const down = pair(false, false)
+    deepEqual(outcome(managed, published, {}, down), ['managed'])
+    deepEqual(outcome(pending, published, {}, down), ['pending', 'DnsNoAddress'])
+    deepEqual(outcome(pending, [], {}, down), ['unmanaged', 'DnsNoAddress'])
+  })
+
+  it('deletes its own records of an unused host, once their time is over', () => {
+    deepEqual(outcome({ ...managed, unusedSinceMs: 1 - unusedHostMs }, published), ['managed'])
+    deepEqual(outcome({ ...managed, unusedSinceMs: -unusedHostMs }, [...published, address(elsewhere)]), [
+      `delete A ${first}`,
+      `delete A ${second}`,
+      `delete TXT ${marker.value}`,
+      'unmanaged',
+    ])
+  })
+
+  it('corrects a TTL by RFC 2136, and reports it at other providers', () => {
+    const records = [marker, address(first), { ...address(second), ttlSeconds: 61 }]
+    deepEqual(outcome(managed, records, { provider: 'rfc2136' }), [`add A ${second}`, 'managed'])
+    deepEqual(outcome(managed, records), ['managed', 'DnsLongTtl'])
   })
 })

@@ -10,7 +10,7 @@ import type { Duplex } from 'node:stream'
 import { connect as connectTls } from 'node:tls'
 import type { TLSSocket } from 'node:tls'
 import { createApiServer } from '../../../node/apiserver/api-server.ts'
-import type { ApiServer } from '../../../node/apiserver/api-server.ts'
+import type { ApiServer, ApiServerDeps } from '../../../node/apiserver/api-server.ts'
 import { bootstrapCluster } from '../../../node/apiserver/bootstrap.ts'
 import type { KubeletConnections, KubeletEndpoint } from '../../../node/apiserver/kubelets/kubelet-connection.ts'
 import type { Ids } from '../../../node/apiserver/rest.ts'
@@ -53,6 +53,9 @@ export interface HttpAnswer {
   readonly bytes: Buffer
 }
 
+/** The state of a real peer, to be served in place of the fixture's own. */
+type PeerState = Pick<ApiServerDeps, 'store' | 'agreed'>
+
 export class ApiFixture {
   readonly agreed = new SingleAgreed(systemClock())
   readonly server: ApiServer
@@ -77,7 +80,7 @@ export class ApiFixture {
   /** Nodes of guests. */
   readonly guests = new Set<string>()
 
-  private constructor(authority: KeyedCertificate, admin: KeyedCertificate, serving: KeyedCertificate, kubelets: KubeletConnections, logger: Logger, views: { readonly [path: string]: () => JsonObject }, ranges: ObjectRanges | undefined, name: string) {
+  private constructor(authority: KeyedCertificate, admin: KeyedCertificate, serving: KeyedCertificate, kubelets: KubeletConnections, logger: Logger, views: { readonly [path: string]: () => JsonObject }, ranges: ObjectRanges | undefined, name: string, state: PeerState | undefined) {
     this.authority = authority
     this.admin = admin
     const key = createTokenKey()
@@ -95,6 +98,7 @@ export class ApiFixture {
         peers: () => [name, ...this.otherPeers.keys()], formerPeers: () => this.formerPeers,
       },
       views: Object.fromEntries(Object.entries(views).map(([path, view]) => [path, () => Promise.resolve(view())])),
+      ...state,
     }, {
       addresses: ['127.0.0.1'], port: 0, serverAddress: '127.0.0.1:6443', defaultTolerationSeconds: 300, ranges,
       serving: { certificate: serving.certificate, privateKey: serving.privateKey, clientCa: authority.certificate },
@@ -102,7 +106,7 @@ export class ApiFixture {
     this.kubectl = new Kubectl(join(this.directory, 'config'), this.directory)
   }
 
-  static async start(kubelets: KubeletConnections = { endpoint: () => undefined }, logger: Logger = reportingLogger(silentLogger), views: { readonly [path: string]: () => JsonObject } = {}, ranges?: ObjectRanges, name = 'test'): Promise<ApiFixture> {
+  static async start(kubelets: KubeletConnections = { endpoint: () => undefined }, logger: Logger = reportingLogger(silentLogger), views: { readonly [path: string]: () => JsonObject } = {}, ranges?: ObjectRanges, name = 'test', state?: PeerState): Promise<ApiFixture> {
     const nowMs = Date.now()
     const authority = await createAuthority('test', nowMs)
     const admin = await issueAdministrator(authority, administrator.name, nowMs)
@@ -110,7 +114,7 @@ export class ApiFixture {
     const certificate = await issueCertificate(authority, {
       commonName: 'shoal', organizations: [], csr: await createCsr(privateKey), names: servingNames('test', ['127.0.0.1']), days: 1, usage: 'server',
     }, nowMs)
-    const fixture = new ApiFixture(authority, admin, { certificate, privateKey }, kubelets, logger, views, ranges, name)
+    const fixture = new ApiFixture(authority, admin, { certificate, privateKey }, kubelets, logger, views, ranges, name, state)
     await fixture.server.start()
     writeFileSync(join(fixture.directory, 'config'), fixture.kubeconfig(admin))
     await bootstrapCluster(fixture.transport(), 6443, undefined, ranges)

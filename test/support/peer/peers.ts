@@ -27,6 +27,7 @@ import { agreedLevel } from '../../../node/peer/writes/feature-levels.ts'
 import { startInline } from '../../../node/peer/thread/inline-thread.ts'
 import { openLog } from '../../../node/store/log/open-log.ts'
 import { openStore } from '../../../node/store/level-store.ts'
+import type { Journal } from '../../../node/store/journal/journal.ts'
 import type { StateStore } from '../../../node/store/types.ts'
 import { guestLevel } from '../../../protocol/base/levels.ts'
 import { createEngine } from '../../../protocol/engine/engine.ts'
@@ -69,6 +70,8 @@ export class TestCluster {
   /** Peers that were told to recover: a test stops them, recovers, and starts them. */
   readonly restarts: Promise<void>[] = []
   readonly recovering = new Set<string>()
+  /** By name: the journals that peers get at their next start. */
+  readonly journals = new Map<string, Journal>()
   readonly #logger: Logger
   readonly #metrics: Metrics
   readonly #maxVoters: number
@@ -137,7 +140,8 @@ export class TestCluster {
     const logger = this.#logger.child('peer', { name })
     directory.dropCondemnedState()
     const keeps = keptBy(directory.read().file.role)
-    const store = await openStore({ clock, logger, metrics: noMetrics }, { directory: directory.state, ...(keeps === undefined ? {} : { keeps }) })
+    const recorder = this.journals.get(name)
+    const store = await openStore({ clock, logger, metrics: noMetrics }, { directory: directory.state, ...(keeps === undefined ? {} : { keeps }), ...(recorder === undefined ? {} : { recorder }) })
     const listen = this.#addresses.get(name) ?? [`/ip4/127.0.0.1/tcp/${await reservePort()}`]
     this.#addresses.set(name, listen)
     const start: PeerDeps['thread'] = this.#threads ? (core, ended) => new PeerThread().start(core, ended) : inline(this.#clockOf(name), logger, this.#metrics)

@@ -60,4 +60,62 @@ describe('deploy / history / plan', () => {
     deepEqual(rollback({ db }, { postgres: db }).changes, [])
     deepEqual(rollback({ web }, { web, postgres }).changes, [])
   })
+
+  const mounting = (...volumes: readonly (string | object)[]) => ({ ...web, volumes })
+  const changes = (then: object, now: object) => rollback({ web: then }, { web: now }).changes
+
+  it('runs no Job that is no longer deployed, only reads, or writes elsewhere', () => {
+    deepEqual(rollback({ web, task }, { web }).inactive, ['task'])
+    for (const [used, written] of [
+      ['old:/www', 'old:/out:ro'],
+      ['old:/www', '/srv/a:/out'],
+      ['/srv/b:/www', '/srv/a:/out'],
+      ['/run/app:/run/app', '/run/app:/run/app'],
+    ] as const)
+      deepEqual(rollback({ web: mounting(used), task: { ...task, volumes: [written] } }).inactive, ['task'], written)
+  })
+
+  it('starts services in their order, and no Job if the user says so', () => {
+    const earlier = conversionOf({ db: { image: 'app' }, web: { ...web, depends_on: ['db'] }, task })
+    const plan = planRollback(earlier, revisionOf(earlier, undefined, []), earlier.objects, false)
+    deepEqual(
+      plan.workloads.map(({ name, dependsOn }) => `${name} ${dependsOn.length}`),
+      ['db 0', 'web 1'],
+    )
+  })
+
+  it('notices another subfolder of the same volume', () => {
+    const below = (subpath: string) => mounting({ type: 'volume', source: 'old', target: '/www', volume: { subpath } })
+    deepEqual(changes(below('v1'), below('v2')), [
+      'web would have v1 in the volume old at /www, in place of v2 in the volume old',
+    ])
+  })
+
+  it('notices another folder, and a volume that only another service would have', () => {
+    deepEqual(changes(mounting('old:/a', '/srv/a:/www'), mounting('/srv/b:/www')), [
+      'web would have /srv/a at /www, in place of /srv/b',
+    ])
+    deepEqual(rollback({ web: mounting(), cache: web }, { web }).changes, [
+      'web would have no volume at /www, in place of the volume old',
+    ])
+  })
+
+  it('notices the same folder on another node', () => {
+    const on = (node: string, volume = '/srv/a:/www') => ({
+      ...mounting(volume),
+      deploy: { placement: { constraints: [`node.hostname == ${node}`] } },
+    })
+    deepEqual(changes(on('a'), on('b')), ['web would have /srv/a of a, in place of that of b'])
+    deepEqual(changes(on('a'), on('a')), [])
+    deepEqual(changes(on('a'), mounting('/srv/a:/www')), [])
+    deepEqual(changes(on('a', 'old:/www'), on('b', 'old:/www')), [])
+  })
+
+  it('ignores mounts in which no service would write other data', () => {
+    deepEqual(changes(web, { ...mounting('new:/www:ro', '/run/app:/run/app'), tmpfs: ['/tmp'] }), [])
+    const site = mounting('new:/www')
+    deepEqual(rollback({ web }, { web, site }).changes, [])
+    deepEqual(rollback({ web: mounting('old:/www:ro', 'old:/other') }, { site }).changes, [])
+    deepEqual(rollback({ web }, { task: { ...task, ...site } }).changes, [])
+  })
 })

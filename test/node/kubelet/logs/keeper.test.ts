@@ -4,9 +4,10 @@ import { existsSync, mkdirSync, readdirSync, truncateSync, utimesSync, writeFile
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { gzipSync } from 'node:zlib'
-import { createClient } from '../../../../node/client/client.ts'
-import { namespaces } from '../../../../node/client/resource-types.ts'
+import { type Client, createClient } from '../../../../node/client/client.ts'
+import { namespaces, pods } from '../../../../node/client/resource-types.ts'
 import { readHistory } from '../../../../node/kubelet/logs/history.ts'
+import { makeRecord, parseRecord } from '../../../../node/kubelet/logs/record.ts'
 import { entryTexts, type KubeletEntry } from '../../../../node/objects/logs/history.ts'
 import { oneOffLabel } from '../../../../node/objects/pods/projects.ts'
 import { FakeApi } from '../../../support/api/fake-api.ts'
@@ -17,6 +18,7 @@ import { makeSandbox } from '../../../support/kubelet/pod-fixtures.ts'
 describe('kubelet / logs / keeper', function () {
   this.timeout(60_000)
   let bench: LogBench
+  let client: Client
   let namespaceUid: string
 
   async function* texts(parameters: Record<string, string> = {}): AsyncGenerator<string> {
@@ -30,7 +32,7 @@ describe('kubelet / logs / keeper', function () {
   const archived = (): string[] => readdirSync(bench.keeper.archive.directory)
 
   beforeEach(async () => {
-    const client = createClient(new FakeApi())
+    client = createClient(new FakeApi())
     namespaceUid = (await client.resource(namespaces).create({ metadata: { name: 'default' } })).metadata.uid ?? ''
     bench = new LogBench(client)
   })
@@ -190,5 +192,82 @@ describe('kubelet / logs / keeper', function () {
     bench.write(pod, record, 'shoal-pod.json')
     bench.write(pod, lineAt(2, 'current'))
     deepEqual(await read({ namespaceUid: 'abc', labelSelector: 'app=x', pod: 'web' }), ['archived', 'current'])
+  })
+
+  it('does not read a record of another version', () => equal(parseRecord('{"version":2}'), undefined))
+
+  it('removes the logs of no other Pod', async () => {
+    const path = bench.write(bench.addPod('a'), lineAt(1, 'a'))
+    await bench.keeper.removePod('unknown')
+    await bench.runPod('b', lineAt(2, 'b'))
+    ok(existsSync(path))
+  })
+
+  it('applies the limits with each new log, and deletes no file of others', async () => {
+    await bench.runPod('a', lineAt(1, 'a'))
+    writeFileSync(join(bench.restart().archive.directory, 'notes'), '')
+    bench.clock.jump(168 * 3_600_000)
+    await bench.runPod('b', lineAt(2, 'b'))
+    deepEqual([await read(), archived().includes('notes')], [['b'], true])
+  })
+
+  it('writes nothing to a full disk, and no empty log', async () => {
+    const pod = bench.addPod('empty')
+    const record = await makeRecord(client, pod)
+    ok(record)
+    await bench.keeper.archive.add(record, bench.write(pod, ''))
+    bench.disk.isShort = true
+    await bench.runPod('a', lineAt(1, 'a'))
+    equal(existsSync(bench.keeper.archive.directory), false)
+  })
+
+  it('leaves no temporary file if a log cannot be stored', async () => {
+    const tooLong = 'x'.repeat(250)
+    await bench.keeper.removeInstance(bench.write(bench.addPod('web'), lineAt(1, 'a'), `${tooLong}/0.log`))
+    deepEqual(archived(), [])
+  })
+
+  it('archives a later log at the same path', async () => {
+    const pod = bench.addPod('web')
+    for (const second of [1, 60]) {
+      const path = bench.write(pod, lineAt(second, `at ${second}`))
+      utimesSync(path, new Date(timeAt(second)), new Date(timeAt(second)))
+      await bench.keeper.removeInstance(path)
+    }
+    deepEqual(await read(), ['at 1', 'at 60'])
+  })
+
+  it('archives a Pod that it has learnt of only after its folder', async () => {
+    bench.write(bench.addPod('web'), lineAt(1, 'early'))
+    bench.workers.clear()
+    await bench.keeper.tidy()
+    await bench.runPod('web', lineAt(2, 'late'))
+    deepEqual(await read(), ['early', 'late'])
+  })
+
+  it('archives a Pod whose record is only in memory', async () => {
+    const pod = bench.addPod('web')
+    bench.write(pod, lineAt(1, 'kept'))
+    await bench.keeper.tidy()
+    truncateSync(bench.write(pod, '', 'shoal-pod.json'))
+    bench.workers.clear()
+    await bench.keeper.tidy()
+    deepEqual(await read(), ['kept'])
+  })
+
+  it("gives a Pod's logs to a namespace of the same second only if the Pod is in it", async () => {
+    const { creationTimestamp } = (await client.resource(namespaces).get('default')).metadata
+    const { uid } = (await client.resource(pods).create({ metadata: { namespace: 'default', name: 'web' } })).metadata
+    const recordOf = (metadata: object) => makeRecord(client, bench.addPod('web', { creationTimestamp, ...metadata }))
+    equal((await recordOf({ uid }))?.namespaceUid, namespaceUid)
+    deepEqual([await recordOf({ uid: 'earlier' }), await recordOf({ namespace: 'gone' })], [undefined, undefined])
+  })
+
+  it('counts the revisions of a Deployment and the runs of a CronJob as one workload', async () => {
+    const workloads = ['ReplicaSet', 'Job', 'StatefulSet'].map(async (kind) => {
+      const ownerReferences = [{ apiVersion: 'v1', kind, name: 'web-1', uid: 'owner' }]
+      return (await makeRecord(client, bench.addPod('web', { ownerReferences })))?.workload
+    })
+    deepEqual(await Promise.all(workloads), ['ReplicaSet/web', 'Job/web', 'StatefulSet/web-1'])
   })
 })
