@@ -9,7 +9,7 @@ const product = sources(['protocol', 'node', 'sim'])
 const rules = [
   { what: 'units of durations', file: 'node/base/durations.ts', pattern: /\bm: (60|minute)[^}]*\bh: |\bh: 3_?600/ },
   { what: 'private ranges', file: 'protocol/base/address-ranges.ts', pattern: /'(172\.16\.0\.0|100\.64\.0\.0|fc00::)/ },
-  { what: 'tar headers', file: 'node/platform/files/tar.ts', pattern: /'ustar|\b124, (136|12)\b/ },
+  { what: 'tar headers', file: 'node_modules/tar', pattern: /'ustar|\b124, (136|12)\b/ },
   { what: 'feature levels', file: 'protocol/base/levels.ts', pattern: /export const (?!highest)\w+Level = \d/ },
   {
     what: 'atomic writes',

@@ -5,10 +5,13 @@
 // Source: POSIX, pax interchange format.
 import { createHash, type Hash } from 'node:crypto'
 import { closeSync, openSync, readSync } from 'node:fs'
-import { eraseTarTime, isTarEnd, paddedSize, readTarHeader, tarBlockBytes, tarTypes } from '../../platform/files/tar.ts'
+import { Header } from 'tar'
+import { isTarEnd, paddedSize, tarBlockBytes } from '../../platform/files/tar.ts'
 
 const readBytes = 1 << 20
 
+/** Where a header has its time, and the checksum that depends on it. */
+const timeAndChecksum = [136, 156] as const
 const timeRecord = /^\d+ [mac]time=[-\d.]+$/
 const sizeRecord = /^\d+ size=/
 
@@ -34,15 +37,16 @@ function hashEntries(read: Read): string | undefined {
   for (;;) {
     const block = read(tarBlockBytes)
     if (isTarEnd(block)) return sum.digest('hex')
-    const header = readTarHeader(block)
-    if (header === undefined) return undefined
-    const contentBytes = paddedSize(header.sizeBytes)
-    if (header.type === tarTypes.extendedHeader) {
-      const lines = read(contentBytes).toString('latin1', 0, header.sizeBytes).split('\n')
+    if (block.length < tarBlockBytes) return undefined
+    const { cksumValid, size, type } = new Header(block)
+    if (!cksumValid || size === undefined) return undefined
+    const contentBytes = paddedSize(size)
+    if (type === 'ExtendedHeader') {
+      const lines = read(contentBytes).toString('latin1', 0, size).split('\n')
       if (contentBytes > readBytes || lines.some((line) => sizeRecord.test(line))) return undefined
       sum.update(lines.filter((line) => !timeRecord.test(line)).join('\n'), 'latin1')
     } else {
-      sum.update(eraseTarTime(block))
+      sum.update(block.fill(0, ...timeAndChecksum))
       hashContent(read, contentBytes, sum)
     }
   }

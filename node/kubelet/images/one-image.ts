@@ -8,7 +8,7 @@ import type { FileHandle } from 'node:fs/promises'
 import { numberIn, objectIn, objectsIn, stringIn } from '../../objects/access.ts'
 import { isObject } from '../../objects/encoding.ts'
 import type { Json, JsonObject } from '../../objects/json.ts'
-import { isTarEnd, paddedSize, readTarHeader, tarBlockBytes, tarEntry, tarTypes } from '../../platform/files/tar.ts'
+import { isTarEnd, paddedSize, tarBlockBytes } from '../../platform/files/tar.ts'
 import { peerImageRefused } from '../errors.ts'
 import { archiveIndexBytes } from '../limits.ts'
 import { withoutTag } from './names.ts'
@@ -35,8 +35,8 @@ export async function keepOneImage(archive: string, image: string): Promise<void
     if (descriptor === undefined) throw refused('its archive does not have this image')
     await file.truncate(blobsEnd)
     const descriptions = [
-      entryOf('index.json', { schemaVersion: 2, manifests: [descriptor] }),
-      entryOf('oci-layout', { imageLayoutVersion: '1.0.0' }),
+      await entryOf('index.json', { schemaVersion: 2, manifests: [descriptor] }),
+      await entryOf('oci-layout', { imageLayoutVersion: '1.0.0' }),
       Buffer.alloc(2 * tarBlockBytes),
     ]
     await file.write(Buffer.concat(descriptions), 0, undefined, blobsEnd)
@@ -69,6 +69,9 @@ async function survey(
 /** What an image's archive has, and nothing else: another reader must not find other names here than we do. */
 const names = /^(blobs\/(?:sha256\/(?:[0-9a-f]{64})?)?|index\.json|manifest\.json|oci-layout)$/
 
+/** A larger entry is refused, so that offsets stay exact. */
+const maxEntryBytes = 2 ** 50
+
 /** The entry whose header is here; undefined at the end. Its size may have been said before. */
 async function entryAt(
   file: FileHandle,
@@ -78,11 +81,14 @@ async function entryAt(
 ): Promise<Entry | undefined> {
   const block = await blockAt(file, at)
   if (block === undefined) return undefined
-  const header = readTarHeader(block)
-  if (header?.isPlain !== true) throw refused('its archive is of another form than peers write')
-  const { name, type } = header
-  const sizeBytes = saidBytes ?? header.sizeBytes
-  if (type === tarTypes.extendedHeader && saidBytes === undefined) {
+  const { Header } = await import('tar')
+  const { cksumValid, path: name = '', size, type, uname } = new Header(block)
+  // Only ustar headers get a `uname`. Readers disagree on the prefix of a name in other formats.
+  const isUstar = cksumValid && uname !== undefined
+  if (!isUstar || size === undefined) throw refused('its archive is of another form than peers write')
+  const sizeBytes = saidBytes ?? size
+  if (sizeBytes > maxEntryBytes) throw refused('its archive has an entry with an impossible size')
+  if (type === 'ExtendedHeader' && saidBytes === undefined) {
     // A size that has no room in the header stands before it, in a block of its own that begins with its length.
     const [, text = '', length, large] =
       /^((\d+) size=(\d+)\n)\0*$/.exec((await blockAt(file, at + tarBlockBytes))?.toString('latin1') ?? '') ?? []
@@ -90,7 +96,7 @@ async function entryAt(
       return entryAt(file, at + 2 * tarBlockBytes, refused, Number(large))
   }
   const isFolder = name.endsWith('/')
-  if (!names.test(name) || type !== (isFolder ? tarTypes.folder : tarTypes.file) || (isFolder && sizeBytes > 0))
+  if (!names.test(name) || type !== (isFolder ? 'Directory' : 'File') || (isFolder && sizeBytes > 0))
     throw refused('its archive has something that belongs to no image')
   return { name, at: at + tarBlockBytes, sizeBytes }
 }
@@ -136,6 +142,10 @@ export function wantedFrom(index: Json | undefined, image: string): JsonObject |
 export const nameAnnotation = 'io.containerd.image.name'
 
 /** An entry with this content, filled up to whole blocks. */
-function entryOf(name: string, content: JsonObject): Buffer {
-  return tarEntry(name, Buffer.from(JSON.stringify(content)))
+async function entryOf(path: string, content: JsonObject): Promise<Buffer> {
+  const { Header } = await import('tar')
+  const json = Buffer.from(JSON.stringify(content))
+  const block = Buffer.alloc(tarBlockBytes)
+  new Header({ path, type: 'File', size: json.length, mode: 0o644, uid: 0, gid: 0, mtime: new Date(0) }).encode(block)
+  return Buffer.concat([block, json], tarBlockBytes + paddedSize(json.length))
 }

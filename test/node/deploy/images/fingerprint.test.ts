@@ -53,6 +53,14 @@ describe('deploy / images / fingerprint', () => {
     equal(fingerprintOf({ flags: ['--mtime=@1700000000'] }), usual)
   })
 
+  it('is what version 0.2.0 computed, so that an upgrade restarts nothing', () => {
+    const flags = ['--format=ustar', '--owner=0', '--group=0', '--numeric-owner', '--mode=644']
+    equal(
+      fingerprintOf({ name: 'file', content: 'a', flags }),
+      '71464bfc98ca5b0e6b8b177a070281ad54d03ea9028fdd3a5b932c1740e038b8',
+    )
+  })
+
   const changes: { readonly [what: string]: Layer } = {
     'the last byte of a file': { content: `${'x'.repeat(1_100_000)}2` },
     'the end of a long name': { name: `${long}2` },

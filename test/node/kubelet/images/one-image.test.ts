@@ -4,6 +4,7 @@ import { execFileSync } from 'node:child_process'
 import { appendFileSync, mkdtempSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { Header } from 'tar'
 import { peerImageRefused } from '../../../../node/kubelet/errors.ts'
 import { keepOneImage } from '../../../../node/kubelet/images/one-image.ts'
 import { blobHash, writeImageArchive, writePeerArchive } from '../../../support/images/image-archive.ts'
@@ -91,6 +92,15 @@ describe('kubelet / images / one image', () => {
       (error) => peerImageRefused.is(error) && /another form/.test(error.details.reason),
     )
   })
+  it('refuses a name with a prefix, and a header with a wrong checksum', async () => {
+    writePeerArchive(archive, { [app]: 'a' })
+    const bytes = readFileSync(archive)
+    new Header({ path: `${'a'.repeat(100)}/index.json`, type: 'File', size: 0 }).encode(bytes)
+    writeFileSync(archive, bytes)
+    await refused(/belongs to no image/)
+    writeFileSync(archive, bytes.fill('x', 0, 1))
+    await refused(/another form/)
+  })
   it('reads sizes that have no room in a header, and no other properties', async () => {
     /** An archive whose blob has its size before it, as one of more than 8 GiB does. */
     const withProperties = (text: string): void => {
@@ -114,6 +124,8 @@ describe('kubelet / images / one image', () => {
       truncateSync(archive, blob)
       appendFileSync(archive, Buffer.concat([before, plain.subarray(blob)]))
     }
+    withProperties(`29 size=${'9'.repeat(20)}\n`)
+    await refused(/impossible size/)
     withProperties('9 size=1\n')
     await keepOneImage(archive, app)
     equal(JSON.parse(read('index.json')).manifests.length, 1)
