@@ -52,8 +52,8 @@ export function durationMs(text: string): number | undefined {
 
 /** Like `durationMs`, but a number without a unit counts as seconds. */
 export function secondsOrDurationMs(text: string): number | undefined {
-  const seconds = text.trim() === '' ? Number.NaN : Number(text)
-  return Number.isFinite(seconds) && seconds >= 0 ? seconds * 1_000 : durationMs(text)
+  const ms = text.trim() === '' ? Number.NaN : Number(text) * 1_000
+  return Number.isFinite(ms) && ms >= 0 ? ms : durationMs(text)
 }
 
 /** Nanoseconds of a duration in Go's grammar, such as `-1.5h`; undefined for any other text. Checks no range. */

@@ -41,12 +41,15 @@ const minuteMs = 60_000
 const dayMs = 86_400_000
 /** A schedule such as 30 February never comes; after so many days nobody looks further. */
 const lookAheadDays = 5 * 366
+/** A duration of Go has 63 bits of nanoseconds. A longer interval is refused. */
+const longestIntervalMs = 2 ** 63 / 1e6
 
 /** Reads a schedule; `zone` is an IANA time zone that isTimeZone accepts. */
 export function parseSchedule(text: string, zone: string): ParsedSchedule {
   if (text.startsWith('@every ')) return parseEvery(text)
-  if (text.startsWith('@') && descriptors[text] === undefined) return { ok: false, message: `unrecognized descriptor: ${text}` }
-  const parts = (descriptors[text] ?? text).split(/\s+/).filter((part) => part !== '')
+  const expanded = text.startsWith('@') ? descriptors[text] : text
+  if (expanded === undefined) return { ok: false, message: `unrecognized descriptor: ${text}` }
+  const parts = expanded.split(/\s+/).filter((part) => part !== '')
   if (parts.length !== fieldBounds.length) return { ok: false, message: `expected exactly 5 fields, found ${parts.length}: [${parts.join(' ')}]` }
   const fields: Field[] = []
   for (const [at, bounds] of fieldBounds.entries()) {
@@ -70,7 +73,7 @@ export function isTimeZone(zone: string): boolean {
 function parseEvery(text: string): ParsedSchedule {
   const length = text.slice('@every '.length)
   const sumMs = goDurationMs(length)
-  if (sumMs === undefined) {
+  if (sumMs === undefined || sumMs > longestIntervalMs) {
     return { ok: false, message: `failed to parse duration ${text}: time: invalid duration ${JSON.stringify(length)}` }
   }
   const everyMs = Math.max(1000, Math.floor(sumMs / 1000) * 1000)

@@ -17,6 +17,11 @@ const nanosPerUnit = 1_000_000_000n
 const decimalSuffixes: readonly (readonly [string, number])[] = [['n', -9], ['u', -6], ['m', -3], ['', 0], ['k', 3], ['M', 6], ['G', 9], ['T', 12], ['P', 15], ['E', 18]]
 const binarySuffixes: readonly (readonly [string, number])[] = [['Ei', 60], ['Pi', 50], ['Ti', 40], ['Gi', 30], ['Mi', 20], ['Ki', 10]]
 const exponentMost = 999
+/** More digits are refused: arithmetic on them would block the API server. */
+const digitsMost = 2_000
+/** So is this amount and any larger one, whose canonical form could have more digits. */
+const tooManyNanos = 10n ** BigInt(digitsMost)
+const tooManyDigits = 'quantity has too many digits'
 
 /** What the server says of text that is not a quantity. */
 export const malformedQuantity = "quantities must match the regular expression '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'"
@@ -56,15 +61,18 @@ export function parseQuantity(text: string): Quantity | string {
 }
 
 function readQuantity(text: string): Quantity | string {
-  const match = /^([+-]?)([0-9]*)(?:\.([0-9]*))?([eEinumkKMGTP]*[-+]?[0-9]*)$/.exec(text)
+  // The lookahead keeps the suffix from taking digits of the number, which would need quadratic time.
+  const match = /^([+-]?)([0-9]*)(?:\.([0-9]*))?(?![0-9])([eEinumkKMGTP]*[-+]?[0-9]*)$/.exec(text)
   if (match === null) return malformedQuantity
   const [, sign = '', whole = '', fraction = '', suffix = ''] = match
   if (whole === '' && fraction === '') return malformedQuantity
   const scale = scaleOf(suffix)
   if (scale === undefined) return unknownSuffix
+  if (whole.length + fraction.length > digitsMost) return tooManyDigits
   const mantissa = BigInt(whole + fraction) * (1n << BigInt(scale.binary))
   const exponent = scale.decimal - fraction.length + 9
   const nanos = exponent >= 0 ? mantissa * 10n ** BigInt(exponent) : divideUp(mantissa, 10n ** BigInt(-exponent))
+  if (nanos >= tooManyNanos) return tooManyDigits
   return { nanos: sign === '-' ? -nanos : nanos, format: scale.format }
 }
 
@@ -94,7 +102,7 @@ function formatBinary(units: bigint): string {
 function formatDecimal(nanos: bigint, format: QuantityFormat): string {
   let mantissa = nanos
   let exponent = -9
-  while (mantissa % 1000n === 0n) {
+  while (mantissa % 1000n === 0n && exponent < exponentMost) {
     mantissa /= 1000n
     exponent += 3
   }

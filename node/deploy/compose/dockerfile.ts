@@ -3,6 +3,8 @@
 // Pure.
 // Source: Dockerfile reference, "Format", EXPOSE, VOLUME and HEALTHCHECK.
 import { posix } from 'node:path'
+import { mistake } from './errors.ts'
+import { maxDockerfileWork } from './limits.ts'
 import type { ExposedPort, Healthcheck, Origin } from './types.ts'
 import { parseDuration, splitWords } from './values.ts'
 
@@ -27,6 +29,9 @@ interface Instruction {
   readonly rest: string
   readonly line: number
 }
+
+/** Counts work towards `maxDockerfileWork`, and throws beyond it. */
+type Charge = (work: number) => void
 
 /** Of an image about which nothing is known. */
 export const noFacts: ImageFacts = {
@@ -100,12 +105,18 @@ function exposedPort(word: string): readonly ExposedPort[] {
   return target >= 1 && target <= 65_535 ? [{ target, protocol: protocol === 'udp' ? 'udp' : 'tcp' }] : []
 }
 
+/** The last alternative skips a default that is never closed, so that its text is searched only once. */
+const reference = /\$(?:(\w+)|\{(\w+)(?::?-([^}]*))?\}|\{\w+:?-[^}]*)/g
+
 /** The words of an instruction. A variable that only the base image knows stays as it is written. */
-function wordsOf(rest: string, variables: ReadonlyMap<string, string>): readonly string[] {
-  const replace = (whole: string, plain?: string, braced?: string, otherwise?: string): string =>
-    variables.get(plain ?? braced ?? '') ?? otherwise ?? whole
+function wordsOf(rest: string, variables: ReadonlyMap<string, string>, charge: Charge): readonly string[] {
+  const replace = (whole: string, plain?: string, braced?: string, otherwise?: string): string => {
+    const value = variables.get(plain ?? braced ?? '') ?? otherwise ?? whole
+    charge(value.length)
+    return value
+  }
   const words = jsonWords(rest) ?? splitWords(rest)?.words ?? []
-  return words.map((word) => word.replaceAll(/\$(?:(\w+)|\{(\w+)(?::?-([^}]*))?\})/g, replace).slice(0, 4096))
+  return words.map((word) => word.replaceAll(reference, replace).slice(0, 4096))
 }
 
 function assigned(
@@ -125,8 +136,8 @@ function assigned(
 const dependencyList =
   /(package.*\.json|\.lock\*?|-lock\.\w+|requirements.*\.txt|Gemfile.*|go\.(mod|sum)|\.toml|composer\.json|pom\.xml)$/
 
-function destinationOf(rest: string, { variables, workingDir }: Stage): readonly string[] {
-  const words = wordsOf(rest.replace(/^(--\S+\s+)*/, ''), variables)
+function destinationOf(rest: string, { variables, workingDir }: Stage, charge: Charge): readonly string[] {
+  const words = wordsOf(rest.replace(/^(--\S+\s+)*/, ''), variables, charge)
   const copiesSources = words.slice(0, -1).some((source) => !dependencyList.test(source))
   return copiesSources ? [posix.resolve(workingDir, words.at(-1) ?? '')] : []
 }
@@ -136,8 +147,9 @@ function afterInstruction(
   { word, rest, line }: Instruction,
   file: string,
   args: ReadonlyMap<string, string>,
+  charge: Charge,
 ): Stage {
-  const words = (): readonly string[] => wordsOf(rest, stage.variables)
+  const words = (): readonly string[] => wordsOf(rest, stage.variables, charge)
   switch (word) {
     case 'ARG':
     case 'ENV':
@@ -158,13 +170,20 @@ function afterInstruction(
       return { ...stage, baseImage: undefined }
     case 'ADD':
     case 'COPY':
-      return { ...stage, copiedTo: [...stage.copiedTo, ...destinationOf(rest, stage)] }
+      return { ...stage, copiedTo: [...stage.copiedTo, ...destinationOf(rest, stage, charge)] }
     default:
       return stage
   }
 }
 
-/** The facts of the stage `target`, else of the last one. `file` is the Dockerfile's name in messages. */
+/** How much an instruction may have to copy. */
+const sizeOf = ({ variables, exposed, volumes, copiedTo, workingDir }: Stage): number =>
+  variables.size + exposed.length + volumes.length + copiedTo.length + workingDir.length
+
+/**
+ * The facts of the stage `target`, else of the last one. `file` is the Dockerfile's name in messages. Throws
+ * SHOAL_INVALID_PROJECT beyond `maxDockerfileWork`.
+ */
 export function imageFacts(
   text: string,
   file: string,
@@ -175,13 +194,20 @@ export function imageFacts(
   const stages = new Map<string, Stage>()
   let name = ''
   let stage: Stage = { ...noFacts, variables: new Map(), workingDir: '/' }
+  let workLeft = maxDockerfileWork
   for (const instruction of instructionsOf(text)) {
+    const charge: Charge = (work) => {
+      workLeft -= work
+      if (workLeft < 0)
+        throw mistake({ file, line: instruction.line }, 'is too large: use fewer instructions or shorter variables')
+    }
+    charge(sizeOf(stage))
     if (instruction.word === 'FROM') {
-      const words = wordsOf(instruction.rest, stage.variables).map((word) => word.toLowerCase())
+      const words = wordsOf(instruction.rest, stage.variables, charge).map((word) => word.toLowerCase())
       const [base = '', , alias = ''] = words.filter((word) => !word.startsWith('--'))
       stage = stages.get(base) ?? { ...noFacts, baseImage: base, variables: stage.variables, workingDir: '/' }
       name = alias
-    } else stage = afterInstruction(stage, instruction, file, given)
+    } else stage = afterInstruction(stage, instruction, file, given, charge)
     stages.set(name, stage)
   }
   return stages.get(target?.toLowerCase() ?? name) ?? stage

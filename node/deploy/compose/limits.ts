@@ -18,6 +18,12 @@ export const maxDepth = 64
 /** Of one value with its variables replaced. Linux starts no program with a longer argument or variable. */
 export const maxValueLength = 128 * 1024
 
+/**
+ * The work of reading a Dockerfile: the characters that its variables expand to, and for each instruction the size of
+ * its stage so far. This allows a stage with about 2,000 `ENV` instructions.
+ */
+export const maxDockerfileWork = 2_000_000
+
 /** Files that are read through `include` and `extends`. */
 export const maxComposeFiles = 200
 

@@ -16,10 +16,12 @@ export const logTime = (ms: number): string => new Date(ms).toISOString().replac
 /** An RFC 3339 time in the form of `LogLine`; undefined if it is none. */
 export function parseLogTime(text: string): string | undefined {
   const [, seconds = '', fraction = '', zone = ''] =
-    /^([\d-]{10}T[\d:]{8})(?:\.(\d{1,9}))?(Z|[+-][\d:]{5})$/.exec(text) ?? []
+    /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?(Z|[+-][\d:]{5})$/.exec(text) ?? []
   const ms = Date.parse(`${seconds}${zone}`)
   if (Number.isNaN(ms)) return undefined
   const utcSeconds = zone === 'Z' ? seconds : logTime(ms).replace(/\..*/, '')
+  const hasFourDigitYear = utcSeconds.length === seconds.length
+  if (!hasFourDigitYear) return undefined
   return `${utcSeconds}.${fraction.padEnd(9, '0')}Z`
 }
 
@@ -42,6 +44,7 @@ export async function* textLines(
     rest = (lines.at(-1) ?? '').length > maxLength ? '' : (lines.pop() ?? '')
     if (lines.length > 0) yield lines
   }
+  rest += decoder.decode()
   if (rest !== '') yield [rest]
 }
 

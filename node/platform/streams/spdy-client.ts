@@ -4,9 +4,6 @@
 // Source: SPDY Protocol - Draft 3.1, sections 2.2 and 2.6; RFC 1950 and RFC 1951 section 3.2.4 (stored blocks).
 import type { Duplex } from 'node:stream'
 
-/** Largest SPDY frame accepted from either side; a larger one ends the stream. */
-const maxSpdyFrameBytes = 16 * 1024 * 1024
-
 const controlBit = 0x80
 const version = 3
 const synStream = 1
@@ -19,6 +16,9 @@ const headerBytes = 8
 const zlibHeader = [0x78, 0x01]
 const mostStoredBytes = 0xffff
 
+/** Where the first frame ends, as far as these bytes tell. */
+const frameEnd = (bytes: Buffer): number => headerBytes + (bytes.length < headerBytes ? 0 : bytes.readUIntBE(5, 3))
+
 export interface SpdyEvents {
   /** Bytes of a stream; `fin` when it ends with them. */
   readonly onData: (stream: number, bytes: Buffer, fin: boolean) => void
@@ -29,7 +29,9 @@ export interface SpdyEvents {
 export class SpdyClient {
   readonly #socket: Duplex
   readonly #events: SpdyEvents
-  #buffered: Buffer
+  /** The beginning of the next frame, which has at most 16 MiB. The chunks are joined when no bytes are missing. */
+  #chunks: Buffer[]
+  #missingBytes = 0
   #nextStream = 1
   #headersBegun = false
   #ended = false
@@ -37,7 +39,7 @@ export class SpdyClient {
   constructor(socket: Duplex, head: Buffer, events: SpdyEvents) {
     this.#socket = socket
     this.#events = events
-    this.#buffered = head
+    this.#chunks = [head]
     socket.on('data', (chunk: Buffer) => this.#receive(chunk))
     socket.on('close', () => this.#end())
     socket.on('error', () => this.#end())
@@ -123,19 +125,17 @@ export class SpdyClient {
   }
 
   #receive(chunk: Buffer): void {
-    this.#buffered = this.#buffered.length === 0 ? chunk : Buffer.concat([this.#buffered, chunk])
-    while (!this.#ended && this.#buffered.length >= headerBytes) {
-      const lengthBytes = this.#buffered.readUInt32BE(4) & 0xffffff
-      if (lengthBytes > maxSpdyFrameBytes) {
-        this.#socket.destroy()
-        return
-      }
-      if (this.#buffered.length < headerBytes + lengthBytes) return
-      const head = this.#buffered.subarray(0, headerBytes)
-      const payload = this.#buffered.subarray(headerBytes, headerBytes + lengthBytes)
-      this.#buffered = this.#buffered.subarray(headerBytes + lengthBytes)
-      this.#frame(head, payload)
+    if (this.#ended) return
+    this.#chunks.push(chunk)
+    this.#missingBytes -= chunk.length
+    if (this.#missingBytes > 0) return
+    let bytes = this.#chunks.length === 1 ? chunk : Buffer.concat(this.#chunks)
+    for (let end = frameEnd(bytes); !this.#ended && end <= bytes.length; end = frameEnd(bytes)) {
+      this.#frame(bytes.subarray(0, headerBytes), bytes.subarray(headerBytes, end))
+      bytes = bytes.subarray(end)
     }
+    this.#chunks = bytes.length === 0 ? [] : [bytes]
+    this.#missingBytes = frameEnd(bytes) - bytes.length
   }
 
   #frame(head: Buffer, payload: Buffer): void {

@@ -99,8 +99,9 @@ export interface TsigKey {
 
 /** The key in the output of `tsig-keygen`, or in `ALGORITHM:NAME:SECRET`. */
 export function tsigKeyIn(text: string): TsigKey | undefined {
+  // Looks back from the name: a search from the start of each line takes quadratic time on blank lines.
   const field = (name: string): string =>
-    new RegExp(`(?:^|[{;])\\s*${name}\\s+"?([^\\s";{]+)`, 'm').exec(text)?.[1] ?? ''
+    new RegExp(`${name}(?<=(?:^|[{;])\\s*${name})\\s+"?([^\\s";{]+)`, 'm').exec(text)?.[1] ?? ''
   const short = text.includes('{') ? ['algorithm', 'key', 'secret'].map(field).join(':') : text
   const found = /^(hmac-sha(?:1|224|256|384|512)):([\w.-]+?)\.?:([a-z\d+/]+=*)$/i.exec(short)
   if (found === null) return undefined

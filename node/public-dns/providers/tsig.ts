@@ -1,5 +1,6 @@
 // Signs DNS messages with a shared key and verifies the responses (TSIG, RFC 8945), which dns-packet cannot do.
 import { createHmac, timingSafeEqual } from 'node:crypto'
+import { providerFailed } from '../errors.ts'
 import type { TsigKey } from '../model/settings.ts'
 
 /** The length of a message's header (RFC 1035, 4.1.1). */
@@ -54,11 +55,14 @@ export function sign(message: Buffer, key: TsigKey, nowMs: number): { readonly s
   return { signed: Buffer.concat([withAdditionalCount(message, 1), ...record]), mac }
 }
 
-function afterName(message: Buffer, at: number): number {
-  const length = message.readUInt8(at)
-  const isPointer = length >= 0xc0
-  if (isPointer) return at + 2
-  return length === 0 ? at + 1 : afterName(message, at + 1 + length)
+function afterName(message: Buffer, start: number): number {
+  for (let at = start; ;) {
+    const length = message.readUInt8(at)
+    const isPointer = length >= 0xc0
+    if (isPointer) return at + 2
+    at += 1 + length
+    if (length === 0) return at
+  }
 }
 
 function lastRecordAt(message: Buffer): number {
@@ -73,8 +77,8 @@ function lastRecordAt(message: Buffer): number {
   return at
 }
 
-/** Why a response is not validly signed, if so (5.4). Throws a RangeError if it is malformed. */
-export function signatureFault(response: Buffer, requestMac: Buffer, key: TsigKey): string | undefined {
+/** Throws a RangeError if a length or a count leads beyond the end of the response. */
+function verify(response: Buffer, requestMac: Buffer, key: TsigKey): string | undefined {
   const recordAt = lastRecordAt(response)
   const isSigned =
     response.readUInt16BE(additionalCountAt) > 0 && response.readUInt16BE(afterName(response, recordAt)) === tsigType
@@ -87,4 +91,14 @@ export function signatureFault(response: Buffer, requestMac: Buffer, key: TsigKe
   const covered = Buffer.concat([withLength(requestMac), withAdditionalCount(response.subarray(0, recordAt), -1)])
   const expected = macOf(key, covered, response.subarray(timersAt, timersAt + timersBytes))
   return mac.length === expected.length && timingSafeEqual(mac, expected) ? undefined : 'the signature is wrong'
+}
+
+/** Why a response is not validly signed, if so (5.4). Throws SHOAL_DNS_PROVIDER_FAILED if it is malformed. */
+export function signatureFault(response: Buffer, requestMac: Buffer, key: TsigKey): string | undefined {
+  try {
+    return verify(response, requestMac, key)
+  } catch (error) {
+    if (!(error instanceof RangeError)) throw error
+    throw providerFailed.make({ reason: 'ProviderUnreachable', detail: 'the response is malformed' }, error)
+  }
 }

@@ -4,7 +4,7 @@
 import { hash as digest, timingSafeEqual } from 'node:crypto'
 import apacheMd5 from 'apache-md5'
 import { compareSync } from 'bcryptjs'
-import { verify } from 'unixcrypt'
+import { encrypt } from 'unixcrypt'
 import { hashKindOf } from '../../model/ingress/htpasswd.ts'
 
 const sha1Bytes = 20
@@ -25,8 +25,9 @@ export function isPasswordOf(password: Buffer, hash: string): boolean {
   switch (hashKindOf(hash)) {
     case 'bcrypt':
       return compareSync(password.toString(), hash)
+    // The package's `verify` throws if the hash has an unexpected length.
     case 'shaCrypt':
-      return verify(password.toString(), hash)
+      return isSame(encrypt(password.toString(), hash.slice(0, hash.lastIndexOf('$'))), hash)
     // It takes each character for a byte.
     case 'md5':
       return isSame(String(md5Crypt(password.toString('latin1'), hash)), hash)

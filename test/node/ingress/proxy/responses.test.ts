@@ -1,10 +1,8 @@
 // Responses of HTTP/1.1 as bytes: the same whichever way they are cut, and malformed wherever their end is in doubt.
 import { deepEqual, equal } from 'node:assert/strict'
-import { request } from 'node:http'
-import { Duplex } from 'node:stream'
-import { buffer } from 'node:stream/consumers'
 import fc from 'fast-check'
 import { ResponseReader } from '../../../../node/ingress/proxy/responses.ts'
+import { responseByNode } from '../../../support/ingress/node-parsers.ts'
 
 /** Reads the text in parts that end at these places, from one buffer that is overwritten as a connection's is. */
 function read(text: string, cuts: readonly number[] = [], method = 'GET') {
@@ -28,30 +26,6 @@ function read(text: string, cuts: readonly number[] = [], method = 'GET') {
 
 const ok = 'HTTP/1.1 200 OK\r\n'
 const chunked = `${ok}Transfer-Encoding: chunked\r\n\r\n`
-
-/** The same by node:http, from a connection that ends behind the text. */
-function readByNode(text: string, method: string) {
-  const connection = new Duplex({ read: () => undefined, write: (_, __, done) => done() })
-  return new Promise((resolve, reject) => {
-    request(
-      { method, createConnection: () => connection },
-      (answer) =>
-        void buffer(answer).then((body) => {
-          resolve({
-            status: answer.statusCode,
-            headers: answer.rawHeaders.join('|'),
-            body: body.toString('latin1'),
-            trailers: answer.rawTrailers.join('|'),
-          })
-        }, reject),
-    )
-      .on('error', reject)
-      .end(() => {
-        connection.push(text, 'latin1')
-        connection.push(null)
-      })
-  })
-}
 
 const textOf = (...parts: readonly string[]) => fc.string({ unit: fc.constantFrom(...parts), maxLength: 8 })
 const fields = fc
@@ -119,7 +93,7 @@ describe('ingress / proxy / responses', () => {
   it('reads what node:http reads, ends at the same byte, and keeps no connection with a byte more', async () => {
     await fc.assert(
       fc.asyncProperty(responses, fc.array(fc.nat()), async ({ method, text, endsWithConnection }, cuts) => {
-        const expected = await readByNode(text, method)
+        const expected = await responseByNode(text, method)
         for (const places of [[], cuts, Array.from(text, (_, at) => at)]) {
           const { result, status, headers, body, trailers } = read(text, places, method)
           deepEqual({ status, headers, body, trailers }, expected)

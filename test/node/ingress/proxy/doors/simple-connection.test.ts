@@ -6,7 +6,6 @@ import { once } from 'node:events'
 import { createServer, type ServerResponse } from 'node:http'
 import { get } from 'node:https'
 import { connect, Socket } from 'node:net'
-import { PassThrough } from 'node:stream'
 import { text } from 'node:stream/consumers'
 import { finished } from 'node:stream/promises'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -18,26 +17,10 @@ import { SimpleExchange } from '../../../../../node/ingress/proxy/doors/simple-e
 import { readSimpleRequest } from '../../../../../node/ingress/proxy/doors/simple-request.ts'
 import { eventually } from '../../../../support/eventually.ts'
 import { ingressOf, IngressSite, secretOf } from '../../../../support/ingress/ingress-site.ts'
+import { requestsByNode } from '../../../../support/ingress/node-parsers.ts'
 
 const requestText = (line: string, headers = ''): string => `${line} HTTP/1.1\r\nHost: web.test\r\n${headers}\r\n`
 const closing = 'Connection: close\r\n'
-
-/** The complete requests that node:http finds in the bytes. */
-function readByNode(bytes: Buffer): readonly object[] {
-  const responses: ServerResponse[] = []
-  const socket = new PassThrough().on('error', () => responses.splice(0))
-  createServer((_, response) => void responses.push(response)).emit('connection', socket)
-  socket.emit('data', bytes)
-  socket.destroy()
-  return responses
-    .filter(({ req }) => req.complete)
-    .map(({ req: { method, url, rawHeaders }, shouldKeepAlive }) => ({
-      method,
-      url,
-      rawHeaders,
-      isLast: !shouldKeepAlive,
-    }))
-}
 
 describe('ingress / proxy / doors / simple-connection', () => {
   const download = randomBytes(12_000_000)
@@ -95,7 +78,7 @@ describe('ingress / proxy / doors / simple-connection', () => {
         const simple = readSimpleRequest(bytes)
         if (simple === undefined) return
         accepted++
-        deepEqual([simple], readByNode(bytes))
+        deepEqual([simple], requestsByNode(bytes))
       },
     )
     fc.assert(property, { seed: 1, numRuns: 5_000 })

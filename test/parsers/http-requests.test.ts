@@ -1,0 +1,63 @@
+// Properties of what the ingress proxy reads from clients itself: simple requests, PROXY headers and TLS server names.
+import { deepEqual, equal, ok } from 'node:assert/strict'
+import { isIP } from 'node:net'
+import fc from 'fast-check'
+import { readServerName } from '../../node/ingress/proxy/doors/client-hello.ts'
+import { readProxyHeader } from '../../node/ingress/proxy/doors/proxy-protocol.ts'
+import { readSimpleRequest } from '../../node/ingress/proxy/doors/simple-request.ts'
+import { requestsByNode } from '../support/ingress/node-parsers.ts'
+import { bytesOf, choice, forMutations, prototypeKey, sequence, several, someBytes, variableName } from './inputs.ts'
+import { forAll, itHolds } from './properties.ts'
+
+const field = choice('A: b c', 'B:', 'Connection: close', 'connection: keep-alive', sequence(prototypeKey, ':\t\xff '))
+const requests = {
+  valid: sequence(choice('GET', 'HEAD'), ' /a?b=%20 HTTP/1.1\r\nHost: a.test\r\n', several(field, '\r\n'), '\r\n\r\n'),
+  tokens: ['\r\n', ' ', '\t', ':', ',', '\r\nContent-Length: 1', '\r\nTransfer-Encoding: chunked', '\r\nUpgrade: a'],
+}
+
+const withLength = (text: string): string => String.fromCharCode(text.length >> 8, text.length & 0xff) + text
+const binaryText = someBytes.map((bytes) => bytes.toString('latin1'))
+
+const proxyHeaders = {
+  valid: choice(
+    sequence('PROXY TCP4 ', fc.ipV4(), ' 192.0.2.1 1 443\r\n'),
+    sequence('PROXY TCP6 ', fc.ipV6(), ' ::1 1 443\r\n'),
+    sequence('\r\n\r\n\0\r\nQUIT\n', choice('\x21\x11', '\x21\x21', '\x20\0'), several(binaryText).map(withLength)),
+  ),
+  tokens: [' ', ':', '.', '0', '%', 'UNKNOWN', '\r\n'],
+}
+
+function helloFor(name: string, padding: string): string {
+  const serverNames = withLength(`\0${withLength(name)}`)
+  const extensions = `\0\x15${withLength(padding)}\0\0${withLength(serverNames)}`
+  const body = `\x03\x03${'r'.repeat(32)}\0${withLength('\x13\x01')}\x01\0${withLength(extensions)}`
+  return `\x16\x03\x01${withLength(`\x01\0${withLength(body)}`)}`
+}
+
+const hellos = {
+  valid: binaryText.map((padding) => helloFor('a.test', padding)),
+  tokens: ['\0', '\xff', '\x16\x03\x01\0\0'],
+}
+
+describe('parsers / HTTP requests', () => {
+  itHolds({
+    'reads only what node:http reads as the same request': forMutations(requests, (text) => {
+      const request = readSimpleRequest(bytesOf(text))
+      if (request !== undefined) deepEqual([request], requestsByNode(bytesOf(text)))
+    }),
+    'takes only an address from a PROXY header, and no byte after it': forMutations(proxyHeaders, (text) => {
+      const header = readProxyHeader(bytesOf(text))
+      if (typeof header === 'string') return
+      ok(header.value === undefined || isIP(header.value) !== 0, header.value)
+      deepEqual(readProxyHeader(bytesOf(text.slice(0, header.usedBytes))), header)
+      equal(readProxyHeader(bytesOf(text.slice(0, header.usedBytes - 1))), 'incomplete')
+    }),
+    'reads back a server name': forAll(fc.tuple(several(variableName, '.'), binaryText), ([name, padding]) => {
+      deepEqual(readServerName(bytesOf(helloFor(name, padding))), { value: name, usedBytes: 0 })
+    }),
+    'ends with a verdict, or a server name without a zero byte': forMutations(hellos, (text) => {
+      const name = readServerName(bytesOf(text))
+      ok(typeof name === 'string' || !name.value.includes('\0'))
+    }),
+  })
+})
