@@ -2,6 +2,7 @@
 // worded as the reference words them, since people search for them. Source: the CEL language definition, "Gradual Type
 // Checking".
 import type { Functions, Overload } from './functions.ts'
+import { problemsMost } from './limits.ts'
 import { dotted, problemAt } from './syntax.ts'
 import type { Call, Constant, Expression, Fold, Select, StructLiteral } from './syntax.ts'
 import {
@@ -85,6 +86,7 @@ function typeOfConstant(value: Constant): Type {
   }
 }
 
+/** Lists the mistakes of an expression in the result. Throws a CelProblem if its types are too complex to check. */
 export function check(expression: Expression, text: string, declarations: Declarations): Checked {
   const checker = new Checker(text, declarations)
   checker.check(expression)
@@ -111,8 +113,9 @@ class Checker {
   }
 
   result(): Checked {
+    for (const [expression, type] of this.#types) this.#types.set(expression, this.#known.resolve(type, true))
     return {
-      typeOf: (expression) => this.#known.resolve(this.#types.get(expression) ?? dynType, true),
+      typeOf: (expression) => this.#types.get(expression) ?? dynType,
       overloadsOf: (call) => this.#overloads.get(call) ?? [],
       referenceOf: (expression) => this.#references.get(expression),
       problems: this.#problems,
@@ -121,6 +124,7 @@ class Checker {
 
   check(expression: Expression): Type {
     const type = this.#infer(expression)
+    this.#known.charge(type)
     this.#types.set(expression, type)
     return type
   }
@@ -151,7 +155,7 @@ class Checker {
   }
 
   #say(at: number, message: string): Type {
-    this.#problems.push(problemAt(this.#text, at, message))
+    if (this.#problems.length < problemsMost) this.#problems.push(problemAt(this.#text, at, message))
     return errorType
   }
 

@@ -112,7 +112,7 @@ class Compiler {
       case 'fold':
         return this.#fold(expression)
       case 'bind': {
-        const value = this.step(expression.value)
+        const value = inScope(this.step(expression.value), this.#locals.length)
         return this.#within([expression.name], () => {
           const body = this.step(expression.body)
           return (run) => {
@@ -297,6 +297,18 @@ class Compiler {
       }
       return run
     })
+  }
+}
+
+/** A bound value is computed at its first use, where more names may exist than the `count` that it was compiled for. */
+function inScope(step: Step, count: number): Step {
+  return (run) => {
+    const inner = run.locals.splice(count)
+    try {
+      return step(run)
+    } finally {
+      run.locals.push(...inner)
+    }
   }
 }
 

@@ -18,14 +18,13 @@ export interface Compiled {
 
 /** Answers what is wrong with an expression, in the reference's words, or the expression. */
 export function compileExpression(text: string, declarations: Declarations): Compiled | { readonly problem: string } {
-  let tree: Expression
   try {
-    tree = parse(text)
+    const tree = parse(text)
+    const checked = check(tree, text, declarations)
+    if (checked.problems.length > 0) return { problem: checked.problems.join('\n') }
+    return { type: checked.typeOf(tree), evaluate: compile(tree, checked, typeNames), tree, checked }
   } catch (error) {
     if (error instanceof CelProblem) return { problem: error.message }
     throw error
   }
-  const checked = check(tree, text, declarations)
-  if (checked.problems.length > 0) return { problem: checked.problems.join('\n') }
-  return { type: checked.typeOf(tree), evaluate: compile(tree, checked, typeNames), tree, checked }
 }

@@ -1,10 +1,10 @@
 // Reads the text of an expression into its tree. Recursive descent with a step for each strength of operators; calls
 // that are macros are written out at once. Source: the CEL language definition, "Syntax".
-import { chainMost, depthMost, textMost } from './limits.ts'
+import { depthMost, textMost, treeDepthMost, treePartsMost } from './limits.ts'
 import { expandMacro } from './macros.ts'
 import { scan } from './scan.ts'
 import type { Token } from './scan.ts'
-import { CelProblem, dotted, problemAt } from './syntax.ts'
+import { CelProblem, dotted, partsOf, problemAt } from './syntax.ts'
 import type { Constant, Entry, Expression, FieldValue, Item } from './syntax.ts'
 
 /** Operators between two expressions, the weakest first. Those of a line are read from the left. */
@@ -48,7 +48,42 @@ export const operatorName = (sign: string): string => (sign === 'in' ? '@in' : `
 /** Reads an expression. Throws what is wrong with it. */
 export function parse(text: string): Expression {
   if (text.length > textMost) throw new CelProblem(`the expression is longer than ${textMost} characters`)
-  return new Parser(text).whole()
+  const tree = new Parser(text).whole()
+  checkSize(tree, text)
+  return tree
+}
+
+function checkSize(tree: Expression, text: string): void {
+  let parts = 0
+  const visit = (part: Expression, depth: number): void => {
+    if (depth > treeDepthMost)
+      throw new CelProblem(problemAt(text, part.at, `expression recursion limit exceeded: ${treeDepthMost}`))
+    if (++parts > treePartsMost)
+      throw new CelProblem(`the expression has more than ${treePartsMost} parts once its macros are expanded`)
+    for (const inner of partsOf(part)) visit(inner, depth + 1)
+  }
+  visit(tree, 1)
+}
+
+/** An operator of a chain, with the operand on its right. */
+interface Link {
+  readonly at: number
+  readonly name: string
+  readonly right: Expression
+}
+
+function joined(left: Expression, { at, name, right }: Link): Expression {
+  return { kind: 'call', at, name, target: undefined, args: [left, right] }
+}
+
+/** A chain of an associative operator as a shallow tree, so that it may have any length. */
+function balanced(first: Expression, links: readonly Link[]): Expression {
+  const middle = Math.floor(links.length / 2)
+  const link = links[middle]
+  if (link === undefined) return first
+  const left = balanced(first, links.slice(0, middle))
+  const right = balanced(link.right, links.slice(middle + 1))
+  return joined(left, { ...link, right })
 }
 
 class Parser {
@@ -127,19 +162,14 @@ class Parser {
   #binary(level: number): Expression {
     const signs = binary[level]
     if (signs === undefined) return this.#unary()
-    let left = this.#binary(level + 1)
-    for (;;) {
-      const token = this.#peek()
-      if (token.kind !== 'sign' || !signs.includes(token.text)) return left
+    const first = this.#binary(level + 1)
+    const links: Link[] = []
+    for (let token = this.#peek(); token.kind === 'sign' && signs.includes(token.text); token = this.#peek()) {
       this.#next++
-      left = {
-        kind: 'call',
-        at: token.at,
-        name: operatorName(token.text),
-        target: undefined,
-        args: [left, this.#binary(level + 1)],
-      }
+      links.push({ at: token.at, name: operatorName(token.text), right: this.#binary(level + 1) })
     }
+    const isLogical = signs.includes('||') || signs.includes('&&')
+    return isLogical ? balanced(first, links) : links.reduce(joined, first)
   }
 
   #unary(): Expression {
@@ -184,8 +214,7 @@ class Parser {
 
   #member(start: Expression): Expression {
     let operand = start
-    for (let chain = 0; ; chain++) {
-      if (chain > chainMost) this.#fail(this.#peek().at, `expression recursion limit exceeded: ${chainMost}`)
+    for (;;) {
       const { at } = this.#peek()
       if (this.#skip('.')) {
         const isOptional = this.#skip('?')

@@ -71,7 +71,7 @@ function readDouble(text: string): number {
   const special = /^([+-]?)(inf(?:inity)?|nan)$/i.exec(text)
   if (special !== null)
     return special[2]?.toLowerCase() === 'nan' ? Number.NaN : special[1] === '-' ? -Infinity : Infinity
-  if (!/^[+-]?(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d+)?$/.test(text))
+  if (!/^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?$/.test(text))
     throw new CelError(`strconv.ParseFloat: parsing "${text}": invalid syntax`)
   return Number(text)
 }
@@ -250,7 +250,7 @@ const truths: { readonly [text: string]: boolean } = {
 }
 
 function readBool(text: string): boolean {
-  const value = truths[text]
+  const value = Object.hasOwn(truths, text) ? truths[text] : undefined
   if (value === undefined) throw new CelError(`strconv.ParseBool: parsing "${text}": invalid syntax`)
   return value
 }

@@ -1,6 +1,7 @@
 // The tree of an expression in CEL, as the parser makes it once macros are written out: a loop is a fold over its
 // range.
 // Source: the CEL language definition, "Syntax" and "Macros".
+import { quotedLineMost } from './limits.ts'
 
 /** A value that stands in the text. */
 export type Constant = null | boolean | bigint | number | string | Uint8Array | { readonly uint: bigint }
@@ -104,10 +105,13 @@ export function partsOf(expression: Expression): readonly Expression[] {
 
 /** The names of `a.b.c`, if the expression is nothing else. */
 export function dotted(expression: Expression): string | undefined {
-  if (expression.kind === 'identifier') return expression.name
-  if (expression.kind !== 'select' || expression.isTest || expression.isOptional) return undefined
-  const before = dotted(expression.operand)
-  return before === undefined ? undefined : `${before}.${expression.field}`
+  let fields = ''
+  let part = expression
+  while (part.kind === 'select' && !part.isTest && !part.isOptional) {
+    fields = `.${part.field}${fields}`
+    part = part.operand
+  }
+  return part.kind === 'identifier' ? part.name + fields : undefined
 }
 
 /** Names that a text cannot contain. */
@@ -124,5 +128,6 @@ export function problemAt(text: string, at: number, message: string): string {
   const before = text.slice(0, at).split('\n')
   const column = [...(before.at(-1) ?? '')].length
   const line = text.split('\n')[before.length - 1] ?? ''
-  return `ERROR: <input>:${before.length}:${column + 1}: ${message}\n | ${line}\n | ${'.'.repeat(column)}^`
+  const problem = `ERROR: <input>:${before.length}:${column + 1}: ${message}`
+  return line.length > quotedLineMost ? problem : `${problem}\n | ${line}\n | ${'.'.repeat(column)}^`
 }

@@ -1,5 +1,7 @@
 // The types of CEL, and when a value of one may stand where another is wanted. Types with parameters are matched by
 // unification, as the reference does it. Source: the CEL language definition, "Gradual Type Checking".
+import { typeDepthMost, typeStepsMost } from './limits.ts'
+import { CelProblem } from './syntax.ts'
 
 export type Kind =
   | 'null'
@@ -89,10 +91,13 @@ export const moreGeneral = (a: Type, b: Type): Type => (isAsGeneral(a, b) ? a : 
 
 const nullable: readonly Kind[] = ['null', 'opaque', 'object', 'timestamp', 'duration']
 
-/** What is known of type parameters so far. */
+/** What is known of type parameters so far. Its methods throw a CelProblem beyond the limits on types. */
 export class Substitutions {
-  #known = new Map<string, Type>()
+  readonly #known = new Map<string, Type>()
+  /** What the current call of `accept` has learnt. */
+  readonly #tentative = new Map<string, Type>()
   #fresh = 0
+  #steps = 0
 
   /** A parameter that nothing is known of. */
   fresh(): Type {
@@ -102,28 +107,45 @@ export class Substitutions {
   /** Whether values of each type may stand where the other list wants them. What is learnt is kept only if all may. */
   accept(given: readonly Type[], wanted: readonly Type[]): boolean {
     if (given.length !== wanted.length) return false
-    const before = new Map(this.#known)
-    if (given.every((type, at) => this.#isAssignable(type, wanted[at] ?? errorType))) return true
-    this.#known = before
-    return false
+    const isAccepted = given.every((type, at) => this.#isAssignable(type, wanted[at] ?? errorType, 0))
+    if (isAccepted) for (const [name, type] of this.#tentative) this.#known.set(name, type)
+    this.#tentative.clear()
+    return isAccepted
+  }
+
+  /** Counts the parts of a type towards the limits, before anything else walks through it. */
+  charge(type: Type, depth = 0): void {
+    this.#step(depth)
+    for (const part of type.parameters) this.charge(part, depth + 1)
   }
 
   /** The type with what is known put in; the rest is `dyn` if asked for. */
-  resolve(type: Type, isFinal = false): Type {
+  resolve(type: Type, isFinal = false, depth = 0): Type {
+    this.#step(depth)
     if (type.kind === 'parameter') {
-      const known = this.#known.get(type.name)
-      return known === undefined ? (isFinal ? dynType : type) : this.resolve(known, isFinal)
+      const known = this.#lookUp(type.name)
+      return known === undefined ? (isFinal ? dynType : type) : this.resolve(known, isFinal, depth + 1)
     }
     if (type.parameters.length === 0) return type
-    return { ...type, parameters: type.parameters.map((part) => this.resolve(part, isFinal)) }
+    return { ...type, parameters: type.parameters.map((part) => this.resolve(part, isFinal, depth + 1)) }
   }
 
-  #isAssignable(given: Type, wanted: Type): boolean {
+  #lookUp(name: string): Type | undefined {
+    return this.#tentative.get(name) ?? this.#known.get(name)
+  }
+
+  #step(depth: number): void {
+    if (++this.#steps > typeStepsMost || depth > typeDepthMost)
+      throw new CelProblem('the types of the expression are too complex')
+  }
+
+  #isAssignable(given: Type, wanted: Type, depth: number): boolean {
+    this.#step(depth)
     if (wanted.kind === 'parameter') {
-      const { isPossible, isKnown } = this.#substitute(given, wanted)
+      const { isPossible, isKnown } = this.#substitute(given, wanted, depth)
       if (isPossible || isKnown) return isPossible
     }
-    if (given.kind === 'parameter') return this.#substitute(wanted, given).isPossible
+    if (given.kind === 'parameter') return this.#substitute(wanted, given, depth).isPossible
     if (isDynamic(given) || isDynamic(wanted)) return true
     if (given.kind === 'null') return nullable.includes(wanted.kind)
     if (wanted.kind === 'null') return nullable.includes(given.kind)
@@ -132,29 +154,30 @@ export class Substitutions {
     return (
       given.name === wanted.name &&
       given.parameters.length === wanted.parameters.length &&
-      given.parameters.every((part, at) => this.#isAssignable(part, wanted.parameters[at] ?? errorType))
+      given.parameters.every((part, at) => this.#isAssignable(part, wanted.parameters[at] ?? errorType, depth + 1))
     )
   }
 
-  #substitute(type: Type, open: Type): { readonly isPossible: boolean; readonly isKnown: boolean } {
+  #substitute(type: Type, open: Type, depth: number): { readonly isPossible: boolean; readonly isKnown: boolean } {
     if (isSameType(type, open)) return { isPossible: true, isKnown: true }
-    const known = this.#known.get(open.name)
+    const known = this.#lookUp(open.name)
     if (known !== undefined) {
       if (isSameType(type, known)) return { isPossible: true, isKnown: true }
-      if (!this.#isAssignable(type, known)) return { isPossible: false, isKnown: true }
+      if (!this.#isAssignable(type, known, depth + 1)) return { isPossible: false, isKnown: true }
       const general = moreGeneral(type, known)
-      if (!this.#occurs(open, general)) this.#known.set(open.name, general)
+      if (!this.#occurs(open, general, depth)) this.#tentative.set(open.name, general)
       return { isPossible: true, isKnown: true }
     }
-    if (this.#occurs(open, type)) return { isPossible: false, isKnown: false }
-    this.#known.set(open.name, type)
+    if (this.#occurs(open, type, depth)) return { isPossible: false, isKnown: false }
+    this.#tentative.set(open.name, type)
     return { isPossible: true, isKnown: false }
   }
 
-  #occurs(open: Type, within: Type): boolean {
+  #occurs(open: Type, within: Type, depth: number): boolean {
+    this.#step(depth)
     if (isSameType(open, within)) return true
-    if (within.kind !== 'parameter') return within.parameters.some((part) => this.#occurs(open, part))
-    const known = this.#known.get(within.name)
-    return known !== undefined && this.#occurs(open, known)
+    if (within.kind !== 'parameter') return within.parameters.some((part) => this.#occurs(open, part, depth + 1))
+    const known = this.#lookUp(within.name)
+    return known !== undefined && this.#occurs(open, known, depth + 1)
   }
 }

@@ -130,15 +130,18 @@ function readUrl(text: string): Url | string {
 
 function query({ query: text }: Url): Value {
   const map = new MapValue()
-  const parameters = new URLSearchParams(text)
-  for (const name of new Set(parameters.keys())) map.insert(name, parameters.getAll(name))
+  const parameters = Map.groupBy(new URLSearchParams(text), ([name]) => name)
+  for (const [name, pairs] of parameters) {
+    const values = pairs.map(([, value]) => value)
+    map.insert(name, values)
+  }
   return map
 }
 
 const port = (host: string): string => /:(\d*)$/.exec(host)?.[1] ?? ''
 const hostname = (host: string): string => host.replace(/:\d*$/, '').replace(/^\[(.*)\]$/, '$1')
 const escaped = (path: string): string =>
-  path.replace(/[^A-Za-z0-9\-_.~$&+,/:;=@%!'()*[\]]+/gu, (part) => encodeURIComponent(part))
+  path.replace(/[^A-Za-z0-9\-_.~$&+,/:;=@%!'()*[\]]+/gu, (part) => encodeURIComponent(part.toWellFormed()))
 
 const isOne = (read: unknown): boolean => typeof read !== 'string'
 

@@ -70,7 +70,7 @@ const versions = new RegExp(
 
 /** Also what people write: a leading `v`, parts left out, leading zeros. */
 const normal = (text: string): string => {
-  const [, numbers = '', rest = ''] = /^v?([\d.]*)(.*)$/.exec(text) ?? []
+  const [, numbers = '', rest = ''] = /^v?([\d.]*)(.*)$/s.exec(text) ?? []
   const parts = numbers.split('.').map((part) => part.replace(/^0+(?=\d)/, ''))
   return [...parts, '0', '0'].slice(0, Math.max(3, parts.length)).join('.') + rest
 }

@@ -48,8 +48,8 @@ function substring(text: string, start: bigint, end?: bigint): string {
   return characters.slice(from, to).join('')
 }
 
-/** White space as Unicode has it. */
-const trim = (text: string): string => text.replace(/^[\p{White_Space}]+|[\p{White_Space}]+$/gu, '')
+/** White space as Unicode has it. The lookbehind tries each run of it once, which keeps the time linear. */
+const trim = (text: string): string => text.replace(/^\p{White_Space}+|(?<!\p{White_Space})\p{White_Space}+$/gu, '')
 
 const ascii = (text: string, pattern: RegExp, change: (letter: string) => string): string =>
   text.replace(pattern, change)
