@@ -7,7 +7,7 @@ import { hostname } from 'node:os'
 import { join } from 'node:path'
 import { required } from '../protocol/base/assert.ts'
 import { seededRandom } from '../protocol/base/random.ts'
-import { isFollower, type PeerRole } from '../protocol/base/roles.ts'
+import type { PeerRole } from '../protocol/base/roles.ts'
 import type { Clock } from './base/clock.ts'
 import { ClusterClock } from './base/cluster-clock.ts'
 import type { ClusterNetwork } from './base/cluster-network.ts'
@@ -39,13 +39,9 @@ import { Peer } from './peer/peer.ts'
 import { keptBy } from './peer/records.ts'
 import type { PeerThread } from './peer/thread/worker-thread.ts'
 import { systemClock } from './platform/clock.ts'
-import { adaptHeapGrowth } from './platform/tuning/heap-growth.ts'
+import { keepCodeAfterStart } from './platform/linked/kept-code.ts'
+import { releaseMemory } from './platform/memory/release.ts'
 import { keepShells } from './platform/processes.ts'
-import { releaseWhileIdle } from './platform/tuning/idle-release.ts'
-import { settle } from './platform/tuning/settling.ts'
-import { deferTurbofan } from './platform/tuning/tiering.ts'
-import { trimAfterBurst, trimRegularly } from './platform/tuning/trimming.ts'
-import { historyGoneMs } from './store/limits.ts'
 import { stateDamaged } from './store/errors.ts'
 import { Journal } from './store/journal/journal.ts'
 import { openStore } from './store/level-store.ts'
@@ -322,12 +318,10 @@ class Daemon {
     }
     const deps: MemberDeps = { clock, metrics, logger, random: seededRandom(seed), store, journal: this.#journal, peer, location, run: (part) => this.#run(part), farewell }
     const [address = this.#address] = location.internal()
-    const trim = (): void => void releaseWhileIdle(logger.child('daemon'))
     if (role === 'guest') {
       const [{ runGuest }] = await Promise.all([import('./daemon/guest.ts'), peer.time.known(timeKnownMs)])
       this.#lesser = await runGuest(deps, this.#options, address)
-      settle(trim)
-      if (isFollower(peer.identity.file)) this.#tune()
+      this.#afterStart()
       loaded()
       return
     }
@@ -339,17 +333,16 @@ class Daemon {
     const { runWorks } = await import('./works/run-works.ts')
     const { defaultTolerationSeconds } = this.#options
     await runWorks({ ...deps, images, defaultTolerationSeconds, ranges: location.network, holders: async () => (await copying.station()).holders }, api, this.#options.apiPort, objects)
-    settle(trim)
-    this.#tune()
+    this.#afterStart()
     loaded()
   }
 
-  /** For a daemon that has bursts of work: its heap gets room for them, and gives that back afterwards. */
-  #tune(): void {
+  /** For a daemon that has loaded all its parts. */
+  #afterStart(): void {
     const { clock, logger } = this.#ground
-    const afterBurst = { rememberedMs: historyGoneMs, collected: () => void trimAfterBurst(logger.child('daemon')) }
-    const tuning = [adaptHeapGrowth(clock, afterBurst), deferTurbofan(clock), trimRegularly(clock, logger.child('daemon'))]
-    for (const timer of tuning) this.#running.push({ start: () => Promise.resolve(), stop: () => Promise.resolve(timer.cancel()) })
+    keepCodeAfterStart()
+    const timer = releaseMemory(clock, logger.child('daemon'))
+    this.#running.push({ start: () => Promise.resolve(), stop: () => Promise.resolve(timer.cancel()) })
   }
 
   #role(): PeerRole {

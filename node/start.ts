@@ -3,9 +3,7 @@
 import { fileURLToPath } from 'node:url'
 import { processEnvironment } from './config/read.ts'
 import { keepThreadPoolAwake } from './platform/thread-pool.ts'
-import { keepTickShape } from './platform/tuning/ticks.ts'
 
-keepTickShape()
 keepThreadPoolAwake()
 const environment = processEnvironment()
 

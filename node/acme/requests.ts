@@ -36,7 +36,7 @@ function faultOf(status: number, problem: JsonObject, retryAfter: string | undef
 }
 
 /** What acme-client exports. */
-export type Library = typeof import('acme-client')
+export type Library = Omit<typeof import('acme-client'), 'default'>
 
 function takeOver({ defaults, interceptors }: Library['axios']): void {
   Object.assign(defaults, {
@@ -68,7 +68,7 @@ function takeOver({ defaults, interceptors }: Library['axios']): void {
 
 async function load(): Promise<Library> {
   await import('reflect-metadata')
-  const loaded = await import('acme-client')
+  const { default: loaded } = await import('acme-client')
   takeOver(loaded.axios)
   return loaded
 }

@@ -52,8 +52,8 @@ function secureContextOf({ ca, certificate, key }: HttpTransportOptions): Secure
 
 /** Loads undici only now: every command and the daemon load this file, and few of them speak HTTP. */
 async function createAgent(options: HttpTransportOptions, secureContext: SecureContext, isSticky: boolean): Promise<Agent> {
-  const { Agent } = await import('undici')
-  return new Agent({
+  const { default: undici } = await import('undici')
+  return new undici.Agent({
     connect: { secureContext, servername: options.serverName, timeout: options.servers.length > 1 ? httpConnectMs : httpOnlyConnectMs },
     headersTimeout: httpHeadersTimeoutMs, bodyTimeout: 0, keepAliveMaxTimeout: httpKeptMs, allowH2: false,
     ...(isSticky ? { connections: 1 } : {}),

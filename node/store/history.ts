@@ -24,6 +24,11 @@ export class History {
   #head = 0
   #floor = 0
   #sizeBytes = 0
+  readonly #maxBytes: number
+
+  constructor(maxBytes = historyBytes) {
+    this.#maxBytes = maxBytes
+  }
 
   /** The oldest revision whose state can still be told. */
   get floor(): number {
@@ -46,7 +51,7 @@ export class History {
     for (let oldest = this.#past[this.#head]; oldest !== undefined; oldest = this.#past[this.#head]) {
       // One of a later time is from before the agreed time was set back, and would keep all behind it.
       const isRecent = oldest.timeMs >= nowMs - historyMs && oldest.timeMs <= nowMs
-      if (this.#sizeBytes <= historyBytes && isRecent) break
+      if (this.#sizeBytes <= this.#maxBytes && isRecent) break
       forgotten.push(oldest)
       this.#past[this.#head++] = undefined
       this.#sizeBytes -= sizeBytes(oldest)

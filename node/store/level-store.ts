@@ -4,6 +4,8 @@ import { mkdir } from 'node:fs/promises'
 import { required } from '../../protocol/base/assert.ts'
 import { snapshotRefused } from './errors.ts'
 import { clearOthers, loadState, openDatabase } from './level-files.ts'
+import { scaledToMemory } from '../platform/memory/capacity.ts'
+import { historyBytes } from './limits.ts'
 import { LocalState } from './local-state.ts'
 import { thinEntry, thinMachine, type Keeps } from './partial.ts'
 import { Persister } from './persister.ts'
@@ -40,7 +42,7 @@ export async function openStore(deps: StoreDeps, options: StoreOptions): Promise
   await mkdir(directory, { recursive: true })
   const database = await openDatabase(directory)
   try {
-    const local = new LocalState(deps)
+    const local = new LocalState(deps, scaledToMemory(historyBytes))
     const loaded = await loadState(database, directory)
     const generation = loaded?.generation ?? 1
     if (loaded !== undefined) {

@@ -3,10 +3,7 @@
 /** History by the leader's clock. Older transactions are forgotten: reads and watches from them get `expired`. */
 export const historyMs = 5 * 60_000
 
-/** History forgets when an entry is applied, and Nodes renew their leases each minute. So after this long a change is out of memory. */
-export const historyGoneMs = historyMs + 60_000
-
-/** History in memory, estimated. The oldest transactions are forgotten beyond it, however young. */
+/** History in memory, estimated; less on a small machine. The oldest transactions are forgotten beyond it, however young. */
 export const historyBytes = 64 * 1024 * 1024
 
 /** What a remembered transaction or event costs beside its values. */

@@ -31,7 +31,7 @@ export interface StateChange {
 
 export class LocalState implements StateReader {
   #machine = new StateMachine()
-  readonly #history = new History()
+  readonly #history: History
   readonly #ranges = new KeptRanges()
   readonly #indexes = new RowIndexes()
   readonly #hub: WatchHub
@@ -40,7 +40,8 @@ export class LocalState implements StateReader {
   readonly #gauges
   #checkpoints: StateCheckpoint[] = []
 
-  constructor(deps: LocalStateDeps) {
+  constructor(deps: LocalStateDeps, maxHistoryBytes?: number) {
+    this.#history = new History(maxHistoryBytes)
     this.#hub = new WatchHub(deps)
     this.#revisionWaiters = new Waiters(deps.clock)
     this.#indexWaiters = new Waiters(deps.clock)

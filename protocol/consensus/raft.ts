@@ -20,9 +20,10 @@ import type { LogSave, ProposeResult, RaftReady, RaftStatus, ReadRequest, Recove
 /** The messages that consensus itself takes; proposals and reads of other peers come through the engine. */
 export type RaftMessage = Exclude<ConsensusMessage, { readonly kind: 'propose' | 'proposed' | 'read' | 'readReply' }>
 
-/** Numbers that a test sets otherwise; those of limits.ts when left out. */
+/** Numbers that a test or a small machine sets otherwise; those of limits.ts when left out. */
 export interface RaftOptions {
   readonly keptEntries?: number
+  readonly keptBytes?: number
   readonly maxUnsavedBytes?: number
   readonly damagedQuietMs?: number
 }
@@ -31,6 +32,7 @@ export interface RaftOptions {
 export class Raft {
   readonly #core: RaftCore
   readonly #keptEntries: number
+  readonly #keptBytes: number
   readonly #maxUnsavedBytes: number
   readonly #damagedQuietMs: number
   #startedMs: BootMs | undefined
@@ -39,6 +41,7 @@ export class Raft {
 
   constructor(self: PeerId, recovered: RecoveredLog, random: Random, options: RaftOptions = {}) {
     this.#keptEntries = options.keptEntries ?? keptEntries
+    this.#keptBytes = options.keptBytes ?? keptBytes
     this.#maxUnsavedBytes = options.maxUnsavedBytes ?? maxUnsavedBytes
     this.#damagedQuietMs = options.damagedQuietMs ?? damagedQuietMs
     this.#core = new RaftCore(self, recovered, random)
@@ -282,7 +285,7 @@ export class Raft {
   compact(durableIndex: LogIndex): void {
     const core = this.#core
     const limit = Math.min(durableIndex, core.emitted, core.stable)
-    const cut = core.log.compactionPoint(limit, this.#keptEntries, keptBytes)
+    const cut = core.log.compactionPoint(limit, this.#keptEntries, this.#keptBytes)
     if (cut === undefined) return
     core.log.compact(cut)
     core.configurations.compact(cut)

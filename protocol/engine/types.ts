@@ -66,6 +66,8 @@ export interface EngineOptions {
   readonly works: readonly string[]
   /** Entries kept behind the durable state for slow followers; the usual number when left out. The simulator keeps few. */
   readonly keptEntries?: number
+  /** The same in bytes. */
+  readonly keptBytes?: number
   /** Bytes of entries that may wait for the disk before more of them is dropped; the usual number when left out. The simulator has few. */
   readonly maxUnsavedBytes?: number
   /** How long a peer without its log waits before it asks how far to catch up; the usual time when left out. Tests on one machine wait less. */

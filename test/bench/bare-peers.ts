@@ -4,6 +4,7 @@ import { type ChildProcess, fork } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { constants, setPriority, tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { daemonFlags } from '../../node/platform/memory/node-flags.ts'
 import type { LoadOptions, LoadResult } from './load.ts'
 import type { PeerAnswer, PeerReport, PeerRequest, PeerStart } from './peer-process.ts'
 import { reservePort } from '../support/network/ports.ts'
@@ -12,7 +13,7 @@ const script = join(import.meta.dirname, 'peer-process.ts')
 const pollMs = 20
 
 /** As the launcher runs the daemon. */
-const nodeOptions: string[] = ['--max-semi-space-size=16', '--v8-pool-size=1', '--disable-warning=ExperimentalWarning']
+const nodeOptions: string[] = [...daemonFlags, '--disable-warning=ExperimentalWarning']
 
 interface Pending {
   resolve(answer: PeerAnswer): void

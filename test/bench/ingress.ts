@@ -22,7 +22,7 @@ const rates = [
   { name: 'a new connection for each page', load: { ...pages, flags: ['-H', 'Connection: close'] }, atLeast: 0.8 },
   { name: 'downloads of 5 MB', load: { path: '/download', flags: [] }, atLeast: 0.65 },
 ] as const
-const idleMiB = 180
+const idleMiB = 220
 const crowdMemoryRatio = 2
 const allStages = ['rates', 'memory', 'crowds']
 

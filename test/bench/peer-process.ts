@@ -1,7 +1,6 @@
 // One peer in a process of its own: the daemon's peer thread, log and store, without API, Pods or network. Benchmarks start
 // it, load it at the store's interface (`agreed`) and kill it; they speak to it over the channel of a forked child.
 // It is the daemon's code from end to end; only who calls it is not.
-import { setFlagsFromString } from 'node:v8'
 import { noMetrics } from '../../node/base/metrics.ts'
 import { silentLogger } from '../../node/base/logger.ts'
 import { systemClock } from '../../node/platform/clock.ts'
@@ -14,9 +13,6 @@ import { Peer } from '../../node/peer/peer.ts'
 import { PeerThread } from '../../node/peer/thread/worker-thread.ts'
 import { openStore } from '../../node/store/level-store.ts'
 import { keyOf, type LoadOptions, type LoadResult, runLoad, valueBytes } from './load.ts'
-
-// As in main.ts: the peer's threads ask for their own room.
-setFlagsFromString('--max-semi-space-size=0')
 
 /** Given as the process's one argument, in JSON. */
 export interface PeerStart {

@@ -9,7 +9,6 @@ import { isBuiltin } from 'node:module'
 import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { BuildOptions, BuildResult, Plugin } from 'esbuild'
-import { required } from '../../../protocol/base/assert.ts'
 import { expecting, failureCode } from '../../platform/failures.ts'
 import { writeFileAtomicSync } from '../../platform/files/atomic-write.ts'
 import { syncFileSystem } from '../../platform/files/sync.ts'
@@ -37,7 +36,6 @@ const deployScript = { deploy: 'node/start.ts' } as const
 const modules = {
   start: 'node/start.ts',
   probe: 'node/network/probe/entry.ts',
-  trim: 'node/platform/tuning/trim-worker.ts',
   passwords: 'node/ingress/proxy/annotated/password-worker.ts',
   proxy: 'node/ingress/proxy/threads/worker.ts',
 } as const
@@ -45,59 +43,28 @@ const modules = {
 /** Where processes and threads begin. */
 export const entries: readonly string[] = [...new Set([...Object.values(scripts), ...Object.values(modules)])]
 
-/** Threads and processes, each with the file that a `Worker` or `programAt` is given. */
-const threads: readonly (readonly [source: string, file: string])[] = [
-  [scripts['peer-thread'], 'peer-thread.cjs'],
-  [scripts['log-writer'], 'log-writer.cjs'],
-  [scripts.edge, 'edge.cjs'],
-  [modules.trim, 'trim.js'],
-  [modules.passwords, 'passwords.js'],
-  [modules.proxy, 'proxy.js'],
-]
+/** Threads and processes, each with the file to which `import.meta.resolve` leads. */
+const threads = {
+  [scripts['peer-thread']]: 'peer-thread.cjs',
+  [scripts['log-writer']]: 'log-writer.cjs',
+  [scripts.edge]: 'edge.cjs',
+  [modules.passwords]: 'passwords.js',
+  [modules.proxy]: 'proxy.js',
+}
 
 /** Programs that are kept: a daemon loads parts of its own long after it has started. */
 const keptPrograms = 10
 /** A source that changes while it is read makes us read again. */
 const attempts = 3
 
-/** In two parts, since `placed` reads this file too, and a linked command may link again. */
-const ownAddress = ['import.meta', 'url'].join('.')
-
 /** Without this, what packages for CommonJS require of Node would be missing. */
-const banner = `const require = process.getBuiltinModule('node:module').createRequire(${ownAddress});`
+const banner = "const require = process.getBuiltinModule('node:module').createRequire(import.meta.url);"
 
 /** A script is a function, see LinkedScript, and as strict as the modules that it is made of. */
 const scriptForm = { banner: "(function (require, linkedAddress, keepLinkedCode) { 'use strict';", footer: '})' }
 
-/** A package in CommonJS that is loaded late has all that it exports in its default export alone, or in that one's. */
-const plainPackage =
-  "function plain(all) { return 'default' in all && Object.keys(all).every((name) => /^(default|__esModule)$/.test(name)) ? plain(all.default) : all }"
-
-/**
- * The text of one of our sources, which may start a thread, load a package late, or ask for its place, as it has to be
- * beside the linked files.
- */
-export function placed(text: string, path: string): string {
-  const place = `new URL('../../../${path}', ${ownAddress})`
-  const late = text.replaceAll(/(?<!typeof )import\('[^'.][^']*'\)/g, (load) => `${load}.then(${plainPackage})`)
-  return late.replaceAll(
-    /(new Worker|programAt)\(new URL\('([^']+)', import\.meta\.url\)|import\.meta\.(url|dirname|filename)/g,
-    (_, starter: string, thread: string | undefined, what: string) => {
-      if (thread !== undefined) {
-        const [, file] = required(
-          threads.find(([source]) => source === join(dirname(path), thread)),
-          'an entry for each thread',
-        )
-        const beside = `'./${file}'`
-        return `${starter}(new URL(${beside}, ${ownAddress})`
-      }
-      if (what === 'url') return `${place}.href`
-      return `process.getBuiltinModule('node:url').fileURLToPath(${what === 'filename' ? place : `new URL('.', ${place})`})`
-    },
-  )
-}
-
 const positions = 'node/platform/source-positions.ts'
+const sourceMeta = 'node/platform/linked/source-meta.ts'
 const scriptRunner = 'node/platform/linked/script.ts'
 
 /**
@@ -124,30 +91,64 @@ const builtins: Plugin = {
   },
 }
 
-const places = (project: string): Plugin => ({
-  name: 'places',
+/** Gives each source its own `import.meta`, where esbuild would give it that of the linked file. */
+const importMeta = (project: string): Plugin => ({
+  name: 'import.meta',
   setup: (build) => {
-    build.onLoad({ filter: /\/(node|protocol)\/.*\.ts$/ }, ({ path: file }) => {
+    build.onLoad({ filter: /\.ts$/, namespace: 'file' }, async ({ path: file }) => {
       const path = relative(project, file)
-      if (/(^|\/)node_modules\//.test(path) || path === positions) return undefined
-      const text = placed(readFileSync(file, 'utf8'), path)
-      // On the first line, which keeps the others where they are.
-      const isEntry = entries.includes(path)
-      return { contents: isEntry ? `import '${join(project, positions)}'; ${text}` : text, loader: 'ts' }
+      const source = readFileSync(file, 'utf8')
+      if (!source.includes('import.meta') || path === positions || path === sourceMeta) return undefined
+      const { code } = await build.esbuild.transform(source, {
+        loader: 'ts',
+        banner: `import ownImportMeta from 'meta:${path}'`,
+        define: { 'import.meta': 'ownImportMeta' },
+        sourcefile: basename(file),
+        sourcemap: 'inline',
+      })
+      return { contents: code, loader: 'js' }
     })
-    // It looks for its compiled part beside itself.
-    build.onLoad({ filter: /\/classic-level\/binding\.js$/ }, () => ({
-      contents: "module.exports = require('classic-level/binding.js')",
-      loader: 'js',
-    }))
-    // It asks V8 who calls it, for which V8 counts the lines of the whole script. Only pino's transports need the
-    // answer, and we use none.
-    build.onLoad({ filter: /\/pino\/lib\/caller\.js$/ }, () => ({
-      contents: 'module.exports = () => []',
-      loader: 'js',
-    }))
   },
 })
+
+/** Modules that exist only in the linked program. Each is imported as `KIND:NAME`. */
+const templates = {
+  entry: (path: string) => `import './${positions}'; import './${path}'`,
+  meta: (path: string) =>
+    `import { sourceMeta } from './${sourceMeta}'; export default sourceMeta('${path}', ${JSON.stringify(threads)})`,
+  // Scripts load it by `require`, which returns the export of this name.
+  package: (name: string) => `import * as all from '${name}'; export { all as 'module.exports' }`,
+}
+
+const generatedFrom = (kind: keyof typeof templates, names: Record<string, string>): Record<string, string> =>
+  Object.fromEntries(Object.entries(names).map(([file, name]) => [file, `${kind}:${name}`]))
+
+const generated = (project: string): Plugin => ({
+  name: 'generated',
+  setup: (build) => {
+    for (const [kind, template] of Object.entries(templates)) {
+      const filter = new RegExp(`^${kind}:`)
+      build.onResolve({ filter }, ({ path }) => ({ path, namespace: 'generated' }))
+      build.onLoad({ filter, namespace: 'generated' }, ({ path }) => ({
+        contents: template(path.slice(kind.length + 1)),
+        resolveDir: project,
+      }))
+    }
+  },
+})
+
+/** They look for their compiled parts beside themselves, so they stay in node_modules. */
+const nativePackages = ['msgpackr-extract', 'koffi', 'esbuild']
+
+/** The same for one file of LevelDB's package. */
+const levelBinding: Plugin = {
+  name: 'level binding',
+  setup: (build) => {
+    build.onResolve({ filter: /^\.\/binding$/ }, ({ resolveDir }) =>
+      basename(resolveDir) === 'classic-level' ? { path: 'classic-level/binding.js', external: true } : undefined,
+    )
+  },
+}
 
 /** The file of a package that is loaded late. */
 const lateFile = (name: string): string => name.replaceAll(/\W+/g, '-').replace(/^-/, '')
@@ -160,14 +161,14 @@ const importedLate: readonly string[] = ['re2js', 'jsonpath-rfc9535']
 
 /**
  * What is loaded late stays out of scripts, which are in memory as a whole: packages are modules, and no daemon needs
- * the command's verbs.
+ * the command's verbs. A source that imports a CommonJS package late must use its default export.
  */
 const lateParts = (found: Map<string, string>): Plugin => ({
   name: 'late parts',
   setup: (build) => {
     build.onResolve({ filter: /^[^.]|\/verbs\/(registry|deploy)\.ts$/ }, ({ path, kind }) => {
       const isLate = kind === 'dynamic-import' || importedLate.includes(path)
-      if (!isLate || isBuiltin(path) || isAbsolute(path)) return undefined
+      if (!isLate || isBuiltin(path) || isAbsolute(path) || nativePackages.includes(path)) return undefined
       if (!path.startsWith('.')) found.set(lateFile(path), path)
       return { path: `./${lateFile(path)}.js`, external: true }
     })
@@ -184,16 +185,6 @@ const onlyDeploy: Plugin = {
   },
 }
 
-const keptCode: Plugin = {
-  name: 'kept code',
-  setup: (build) => {
-    build.onLoad({ filter: /\/platform\/linked\/kept-code\.ts$/ }, () => ({
-      contents: 'export const keepCompiledCode = keepLinkedCode',
-      loader: 'js',
-    }))
-  },
-}
-
 type Linked = BuildResult<{ metafile: true; write: false }>
 
 async function linkSources(project: string): Promise<readonly Linked[]> {
@@ -207,8 +198,7 @@ async function linkSources(project: string): Promise<readonly Linked[]> {
     platform: 'node',
     target: 'node24',
     mainFields: ['module', 'main'],
-    // Native parts are files of their own, and programs too.
-    external: ['classic-level/binding.js', 'msgpackr-extract', 'koffi', 'esbuild'],
+    external: nativePackages,
     legalComments: 'none',
     // The whole text of a script stays in a daemon's memory.
     minifyWhitespace: true,
@@ -221,21 +211,21 @@ async function linkSources(project: string): Promise<readonly Linked[]> {
     logLevel: 'silent',
   }
   const late = new Map<string, string>()
-  const own = [builtins, places(project)]
+  const own = [builtins, importMeta(project), generated(project), levelBinding]
   const asScript: typeof common = {
     ...common,
     format: 'cjs',
     banner: { js: scriptForm.banner },
     footer: { js: scriptForm.footer },
-    define: { [ownAddress]: 'linkedAddress' },
+    define: { 'import.meta.url': 'linkedAddress' },
     supported: { 'dynamic-import': false },
   }
   return [
-    await build({ ...asScript, entryPoints: scripts, plugins: [lateParts(late), keptCode, ...own] }),
-    await build({ ...asScript, entryPoints: deployScript, plugins: [onlyDeploy, keptCode, ...own] }),
+    await build({ ...asScript, entryPoints: generatedFrom('entry', scripts), plugins: [lateParts(late), ...own] }),
+    await build({ ...asScript, entryPoints: generatedFrom('entry', deployScript), plugins: [onlyDeploy, ...own] }),
     await build({
       ...common,
-      entryPoints: { ...modules, ...Object.fromEntries(late) },
+      entryPoints: { ...generatedFrom('entry', modules), ...generatedFrom('package', Object.fromEntries(late)) },
       chunkNames: '[name]-[hash]',
       splitting: true,
       format: 'esm',
@@ -326,7 +316,7 @@ async function linkInto(project: string, fresh: string): Promise<boolean> {
     const startSecond = Math.floor(Date.now() / 1000)
     const results = await linkSources(project)
     const files = [...new Set(results.flatMap(({ metafile }) => Object.keys(metafile.inputs)))]
-      .filter((path) => !/(^|\/)node_modules\/|^builtin(-exports)?:/.test(path))
+      .filter((path) => !/(^|\/)node_modules\/|^(builtin|builtin-exports|generated):/.test(path))
       .concat(installedPackages)
     const inputs = Object.fromEntries(files.map((path) => [path, stateOf(project, path)]))
     if (Object.values(inputs).some((state) => Number(state.split(' ')[1]) >= startSecond)) {

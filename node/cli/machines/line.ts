@@ -7,7 +7,7 @@ import { dirname, join } from 'node:path'
 import { ip, startUntilReady } from './commands.ts'
 import type { YardConfig } from './layout.ts'
 import { goodLine, isGood, type LineQuality } from './line-quality.ts'
-import { nodeOptions } from './machine-init.ts'
+import { daemonFlags } from '../../platform/memory/node-flags.ts'
 
 /** What is to change of a line; the rest stays. */
 export interface LineChange extends Partial<LineQuality> {
@@ -76,7 +76,7 @@ export class Line {
     const near = `${this.#port}-near`
     const far = `${this.#port}-far`
     const script = join(dirname(this.#program.main), 'cli/machines/line-main.ts')
-    const args = [...nodeOptions, script, near, far, JSON.stringify(quality)]
+    const args = [...daemonFlags, script, near, far, JSON.stringify(quality)]
     this.#carrier = await startUntilReady('make a bad line, which needs /dev/net/tun', this.#program.node, args)
     this.#quality = quality
     await ip(

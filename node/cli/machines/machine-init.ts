@@ -3,12 +3,10 @@
 // Pure text; the yard writes and runs it.
 import { dirname, join } from 'node:path'
 import { doNotStartStatus } from '../../containerd/errors.ts'
+import { daemonFlags } from '../../platform/memory/node-flags.ts'
 import { alwaysDirect } from '../../platform/outside/proxy-settings.ts'
 import { quoted } from '../../platform/standing-shells.ts'
 import type { MachineLayout, YardConfig } from './layout.ts'
-
-/** V8 may end a process whose threads load modules at the same time; the launcher tells more. Node keeps what it made of sources apart by these. */
-export const nodeOptions = ['--no-memory-protection-keys'] as const
 
 /** Ten times the weight of an ordinary program. */
 const daemonNice = -10
@@ -20,7 +18,7 @@ export function machineInit(config: YardConfig, machine: MachineLayout, daemonAr
   const warden = join(dirname(config.main), 'kubelet/unique/warden.sh')
   const pause = join(dirname(config.main), 'daemon/restart-pause.sh')
   const rotateLogs = join(dirname(config.main), 'daemon/rotate-logs.sh')
-  const shoal = (...words: readonly string[]): string => [config.node, ...nodeOptions, config.main, ...words].map(quoted).join(' ')
+  const shoal = (...words: readonly string[]): string => [config.node, ...daemonFlags, config.main, ...words].map(quoted).join(' ')
   const daemon = shoal('daemon', ...daemonArguments)
   return `#!/bin/bash
 # First process of ${machine.name}. Written by shoal up; changes are overwritten.

@@ -13,7 +13,7 @@ import { namespacesForbidden, yardFailed } from '../errors.ts'
 import { pollUntil } from '../polling.ts'
 import { linkHost, unlinkHost } from './host-link.ts'
 import { type YardConfig, yardLayout } from './layout.ts'
-import { nodeOptions } from './machine-init.ts'
+import { daemonFlags } from '../../platform/memory/node-flags.ts'
 import { type Networks, noNetworks, withMachine } from './networks.ts'
 
 /** One that cannot start ends, and is noticed at once; this is for a machine that is too busy. */
@@ -74,7 +74,7 @@ export async function startYard(config: YardConfig): Promise<void> {
   const user = config.rootless ? await asMappedRoot() : []
   const child = spawn(
     'unshare',
-    [...user, '--net', '--mount', '--pid', '--ipc', '--uts', '--fork', '--kill-child', '--mount-proc', config.node, ...nodeOptions, config.main, 'yard', layout.config],
+    [...user, '--net', '--mount', '--pid', '--ipc', '--uts', '--fork', '--kill-child', '--mount-proc', config.node, ...daemonFlags, config.main, 'yard', layout.config],
     { stdio: ['ignore', log, log], detached: true, env: { ...process.env, PATH: config.path } },
   )
   child.unref()

@@ -209,8 +209,7 @@ class Errand implements ResponseSink {
     const socket = this.#line?.socket
     const answer = this.#answer
     if (socket === undefined || answer === undefined) return
-    const needsCopy = !('encryptsAtOnce' in answer && answer.encryptsAtOnce === true)
-    if (answer.write(needsCopy ? Buffer.from(part) : part) || this.#isHeld) return
+    if (answer.write(Buffer.from(part)) || this.#isHeld) return
     this.#hold(true)
     socket.pause()
     answer.once('drain', () => {

@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { exceptionMessage, onException } from '../../base/exceptions.ts'
 import type { Program } from '../../platform/detached/program.ts'
 import { avoidOomKiller } from '../../platform/priority.ts'
-import { settle } from '../../platform/tuning/settling.ts'
+import { keepCodeAfterStart } from '../../platform/linked/kept-code.ts'
 import { Listeners } from '../listeners.ts'
 import { becomeCurrent, currentPid, edgeTitle, socketOf } from './files.ts'
 import { inheritFromParent, startSuccessor } from './handover.ts'
@@ -62,7 +62,7 @@ export class Edge {
       onException(({ error }) => this.#logFault(error))
       process.on('uncaughtException', (error) => this.#logFault(error))
       this.#detach()
-      settle()
+      keepCodeAfterStart()
     })
   }
 

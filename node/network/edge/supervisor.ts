@@ -50,7 +50,7 @@ interface Connection {
 
 /** The edge process of this build. */
 export function edgeProgram(settings: EdgeSettings): Promise<Program> {
-  return programAt(new URL('entry.ts', import.meta.url), [JSON.stringify(settings)])
+  return programAt(new URL(import.meta.resolve('./entry.ts')), [JSON.stringify(settings)])
 }
 
 /** See the head of this file. */

@@ -2,14 +2,15 @@
 // the main thread hangs or the log cannot be written. The thread's first message is the core's options; worker-thread.ts sends it.
 import { parentPort, type Worker } from 'node:worker_threads'
 import { required } from '../../../protocol/base/assert.ts'
+import { keptBytes, keptEntries } from '../../../protocol/consensus/limits.ts'
 import { createEngine } from '../../../protocol/engine/engine.ts'
 import { createGuestEngine } from '../../../protocol/engine/guest.ts'
 import { systemClock } from '../../platform/clock.ts'
 import { endWithWords } from '../../platform/last-words.ts'
 import { keepShells } from '../../platform/processes.ts'
 import { mainThreadWait, ownThreadWait } from '../../platform/processor-wait.ts'
-import { settle } from '../../platform/tuning/settling.ts'
-import { keepTickShape } from '../../platform/tuning/ticks.ts'
+import { keepCodeAfterStart } from '../../platform/linked/kept-code.ts'
+import { scaledToMemory } from '../../platform/memory/capacity.ts'
 import { atEndOfTurn } from '../../platform/turn.ts'
 import { openLog } from '../../store/log/open-log.ts'
 import { Core } from './core.ts'
@@ -30,8 +31,10 @@ async function run(options: CoreOptions, logWriter: Worker): Promise<void> {
   let isEnding = false
   // It was started before anybody knew that there is nothing to write.
   if (options.role === 'guest') void logWriter.terminate()
+  const logLimits = { keptEntries: scaledToMemory(keptEntries), keptBytes: scaledToMemory(keptBytes) }
   const core = new Core({
-    clock, logger, metrics, createEngine, createGuestEngine, soon: atEndOfTurn,
+    clock, logger, metrics, createGuestEngine, soon: atEndOfTurn,
+    createEngine: (engineOptions, recovered, random) => createEngine({ ...logLimits, ...engineOptions }, recovered, random),
     openLog: async ({ logDirectory, logExpected, mark }, self) =>
       joinLogAndState(await openLog({ clock, metrics }, { directory: logDirectory, expected: logExpected }, logWriter), mark, logger, self),
     mainWaitedMs: mainThreadWait(),
@@ -44,12 +47,11 @@ async function run(options: CoreOptions, logWriter: Worker): Promise<void> {
   await core.start()
   // This thread has `ip` look for cables once a minute. To start it itself would stop all threads each time.
   keepShells(1)
-  settle()
+  keepCodeAfterStart()
 }
 
 /** Waits for the options. `logWriter` is a thread for the log. */
 export function runPeer(logWriter: Worker): void {
-  keepTickShape()
   // No message may come between the options and the core's own listener, so the core is made within this one.
   port.once('message', (options: CoreOptions) => void run(options, logWriter))
 }

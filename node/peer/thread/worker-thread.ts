@@ -4,12 +4,12 @@ import { Worker } from 'node:worker_threads'
 import { assert } from '../../../protocol/base/assert.ts'
 import { fatalOnException } from '../../base/exceptions.ts'
 import { atEndOfTurn } from '../../platform/turn.ts'
-import { youngRoom } from '../../platform/tuning/young-room.ts'
+import { youngRoom } from '../../platform/memory/young-room.ts'
 import { portLink } from './link.ts'
 import type { CoreOptions, Link, Order, Report } from '../types.ts'
 
 export class PeerThread {
-  readonly #worker = new Worker(new URL('worker.ts', import.meta.url), { name: 'peer', resourceLimits: youngRoom(2) })
+  readonly #worker = new Worker(new URL(import.meta.resolve('./worker.ts')), { name: 'peer', resourceLimits: youngRoom(2) })
   #failure: string | undefined
   #isStarted = false
 

@@ -2,14 +2,11 @@
 // of this one: a daemon that was killed must be back before it counts as dead.
 import { keepInterfaces } from '../../platform/kernel/interfaces.ts'
 import { comeFirst } from '../../platform/priority.ts'
-import { avoidCollation } from '../../platform/tuning/collation.ts'
 import { startLogWriter } from '../../store/log/writer-thread.ts'
 
 // Others count on this peer by what its thread says, and on what its log has synced.
 comeFirst()
 // libp2p asks for them, and whoever waits for the kernel is silent meanwhile.
 keepInterfaces()
-// libp2p sorts the addresses and protocols in its peer store.
-avoidCollation()
 const logWriter = startLogWriter()
 void import('./run-peer.ts').then(({ runPeer }) => runPeer(logWriter))

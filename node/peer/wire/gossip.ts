@@ -10,6 +10,7 @@ import type { GossipBatch } from '../../../protocol/message/message.ts'
 import type { Clock } from '../../base/clock.ts'
 import type { Logger } from '../../base/logger.ts'
 import { peerPublicKey, verifyEd25519, type PeerKey } from '../../identity/peer-key.ts'
+import { scaledToMemory } from '../../platform/memory/capacity.ts'
 import type { Host } from './host.ts'
 import { frameMaxBytes, fullMeshPeers, gossipAgainMs, gossipInlineBytes, gossipKeptBytes, gossipKeptMs, requestTimeoutMs } from '../limits.ts'
 import { parseObject } from '../records.ts'
@@ -100,6 +101,7 @@ export class Gossip {
   /** Batches of a moment ago by chain, the oldest first: for those who ask, and so that nothing is fetched twice. */
   readonly #kept = new Map<string, KeptBatch>()
   #keptBytes = 0
+  readonly #maxKeptBytes = scaledToMemory(gossipKeptBytes)
   readonly #fetching = new Set<string>()
   /** Peers to which gossip will open its stream anew. */
   readonly #mending = new Set<PeerId>()
@@ -228,7 +230,7 @@ export class Gossip {
     this.#kept.set(chain, kept)
     this.#keptBytes += bytes.length
     for (const [oldest, { keptMs }] of this.#kept) {
-      if (oldest === chain || (this.#keptBytes <= gossipKeptBytes && kept.keptMs - keptMs <= gossipKeptMs)) break
+      if (oldest === chain || (this.#keptBytes <= this.#maxKeptBytes && kept.keptMs - keptMs <= gossipKeptMs)) break
       this.#forget(oldest)
     }
     return kept

@@ -23,11 +23,9 @@ import {
   acceptBacklog, addressDialTimeoutMs, dialTimeoutMs, frameMaxBytes, gossipBeatMs, gossipBeatsKept, gossipRestMs, handshakeMs, inboundPerSecond, keepAliveMs, maxConnections, maxPendingInbound, maxStrangers,
   maxStreamsPerProtocol, requestTimeoutMs,
 } from '../limits.ts'
-import { heardOnly } from './heard-only.ts'
 import { lazyWindow } from './lazy-window.ts'
 import { oneWrite } from './one-write.ts'
 import { type OwnRun, runProtocol } from './runs.ts'
-import { quietNoise } from './quiet-noise.ts'
 import { sealing } from './sealing.ts'
 import { ConversationEnded } from './streams.ts'
 import { Strangers } from './strangers.ts'
@@ -90,7 +88,7 @@ export class Host {
         const transport = connectLimit(oneWrite(tcp(tcpOptions)(components)), addressDialTimeoutMs)
         return options.wireGuardPort === undefined ? transport : withCarried(transport, options.wireGuardPort)
       }],
-      connectionEncrypters: [(components) => quietNoise(noise({ crypto: sealing })(components))],
+      connectionEncrypters: [noise({ crypto: sealing })],
       streamMuxers: [yamux({ maxInboundStreams: maxStreamsPerProtocol, maxOutboundStreams: maxStreamsPerProtocol, enableKeepAlive: false })],
       connectionManager: {
         maxConnections, inboundConnectionThreshold: inboundPerSecond, maxIncomingPendingConnections: maxPendingInbound,
@@ -153,7 +151,7 @@ export class Host {
     return this.#node.handle(protocol, (stream: Stream, connection: Connection) => {
       const from = connection.remotePeer.toString()
       this.#used.add(from)
-      return whenAdmitted(this.#copies, connection, stream, () => handler(from, lazyWindow(heardOnly(stream))))
+      return whenAdmitted(this.#copies, connection, stream, () => handler(from, lazyWindow(stream)))
     }, limits)
   }
 
@@ -168,7 +166,7 @@ export class Host {
     this.#used.add(peer)
     const isAdmitted = this.#copies?.admits(peer, connection) ?? true
     if (isAdmitted !== true && !(await isAdmitted)) throw new ConversationEnded('another machine shows the key of this peer')
-    return heardOnly(await connection.newStream(protocol, { signal: AbortSignal.timeout(requestTimeoutMs), maxOutboundStreams: maxStreamsPerProtocol }))
+    return connection.newStream(protocol, { signal: AbortSignal.timeout(requestTimeoutMs), maxOutboundStreams: maxStreamsPerProtocol })
   }
 
   /**

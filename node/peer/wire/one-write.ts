@@ -2,14 +2,13 @@
 // (length, cipher text, tag, frame head) on its own, and with Nagle's algorithm off each becomes a packet: four times as
 // many packets as messages. Nothing else about the transport is changed.
 import type { CreateListenerOptions, DialTransportOptions, MultiaddrConnection, Transport } from '@libp2p/interface'
-import { heardOnly } from './heard-only.ts'
 import { mappingUpgrader } from './mapping-upgrader.ts'
 
 /** Joins the fragments of each send. */
 function joined(connection: MultiaddrConnection): MultiaddrConnection {
   const send = connection.send.bind(connection)
   connection.send = (data) => send(data.subarray())
-  return heardOnly(connection)
+  return connection
 }
 
 /** The same transport, one write a message. */

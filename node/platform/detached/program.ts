@@ -3,6 +3,7 @@ import { getPriority } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { buildIn } from '../build.ts'
+import { edgeFlags } from '../memory/node-flags.ts'
 import { runCommand } from '../processes.ts'
 import type { CommandResult } from '../standing-shells.ts'
 
@@ -19,10 +20,9 @@ export interface Program {
 const inherited = /^(LD_LIBRARY_PATH|NODE_(OPTIONS|COMPILE_CACHE|EXTRA_CA_CERTS|USE_SYSTEM_CA)|(OPEN)?SSL_\w+)$/
 
 /** The launcher explains these. Its huge pages are left out: they cost a small process several MiB. */
-const nodeFlags = ['--no-memory-protection-keys', '--max-semi-space-size=8', '--v8-pool-size=1', '--no-warnings']
 const tunables = 'glibc.malloc.arena_max=2:glibc.malloc.mmap_threshold=1048576:glibc.malloc.trim_threshold=1048576'
 
-/** The program that begins in `entry`. Linking replaces that URL by one whose path contains the hash of the code. */
+/** The program that begins in `entry`. In the linked program, that URL contains the hash of the code. */
 export async function programAt(entry: URL, args: readonly string[]): Promise<Program> {
   const file = fileURLToPath(entry)
   const sources = file.endsWith('.ts') ? await buildIn(join(import.meta.dirname, '../../..')) : undefined
@@ -31,7 +31,7 @@ export async function programAt(entry: URL, args: readonly string[]): Promise<Pr
     .sort()
   return {
     executable: process.execPath,
-    args: [...nodeFlags, file, ...args],
+    args: [...edgeFlags, file, ...args],
     environment: { ...Object.fromEntries(names.map((name) => [name, process.env[name]])), GLIBC_TUNABLES: tunables },
     build: `${process.version} ${sources?.id ?? file}`,
   }

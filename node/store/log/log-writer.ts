@@ -3,7 +3,7 @@
 import { parentPort, receiveMessageOnPort } from 'node:worker_threads'
 import { required } from '../../../protocol/base/assert.ts'
 import { ShoalError } from '../../base/errors.ts'
-import { settle } from '../../platform/tuning/settling.ts'
+import { keepCodeAfterStart } from '../../platform/linked/kept-code.ts'
 import { recoveredPartBytes } from '../limits.ts'
 import { decodeBatch, takeParts } from './batch.ts'
 import { realFileCalls } from './file-calls.ts'
@@ -68,7 +68,7 @@ function attempt(ids: readonly number[], act: () => void): void {
   }
 }
 
-settle()
+keepCodeAfterStart()
 // Nothing else comes before the answer to this.
 port.once('message', (start: WriterStart) => {
   const files = open(start)

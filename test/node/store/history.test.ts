@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { seededRandom } from '../../../protocol/base/random.ts'
 import { StateMachine } from '../../../protocol/state/machine.ts'
-import { collectGarbage } from '../../../node/platform/tuning/settling.ts'
+import { collectGarbage } from '../../support/collected.ts'
 import { endOfTurn } from '../../../node/platform/turn.ts'
 import { historyMs } from '../../../node/store/limits.ts'
 import { History } from '../../../node/store/history.ts'
@@ -50,6 +50,19 @@ describe('store / history', () => {
         assert.equal(page.remaining, Math.max(0, behind.length - 2), `at ${revision} after ${after}`)
       }
     }
+  })
+
+  it('keeps to a smaller limit, also with a past that was stored under a larger one', () => {
+    const machine = new StateMachine()
+    const large = new History()
+    const make = new EntryMaker()
+    for (let i = 0; i < 10; i++) large.add(machine.apply(make.put(`${base}a/x`, String(i).repeat(10_000))))
+    const past = large.since(0)
+    const nowMs = past.at(-1)?.timeMs ?? 0
+    const small = new History(35_000)
+    small.reset(0, past)
+    assert.deepEqual(large.forget(nowMs), [])
+    assert.deepEqual(small.forget(nowMs), past.slice(0, 7))
   })
 
   it('is told from a past that does not lead to the present', () => {

@@ -92,7 +92,7 @@ export class Passwords {
   }
 
   #begin(): Worker {
-    const worker = new Worker(new URL('password-worker.ts', import.meta.url), { name: 'passwords' })
+    const worker = new Worker(new URL(import.meta.resolve('./password-worker.ts')), { name: 'passwords' })
     worker.on('message', (isRight: boolean) => this.#waiting.shift()?.(isRight ? 'right' : 'wrong'))
     // Its end follows, and is told to all who wait; the next password starts another.
     worker.on('error', () => void worker.terminate())

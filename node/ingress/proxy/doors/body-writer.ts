@@ -1,7 +1,6 @@
 // Writes the body of an HTTP/1.1 response to its socket, and holds it to its framing. Source: RFC 9112, section 6.
 import type { Socket } from 'node:net'
 import { Writable } from 'node:stream'
-import { TLSSocket } from 'node:tls'
 
 /** How a body ends: after so many bytes, or with its last chunk. `none` discards it. */
 export type Framing = number | 'chunked' | 'none'
@@ -23,11 +22,6 @@ export class BodyWriter extends Writable {
     super({ highWaterMark })
     this.#socket = socket
     this.#framing = framing
-  }
-
-  /** Whether the next write is encrypted before it returns, so that the caller may reuse its buffer. */
-  get encryptsAtOnce(): boolean {
-    return this.#socket instanceof TLSSocket && this.#socket.writableLength === 0 && this.writableLength === 0
   }
 
   override _writev(writes: readonly { readonly chunk: Buffer }[], done: Done): void {

@@ -1,17 +1,17 @@
 // Measures the proxy's load, and carries out what plan.ts decides: adds and retires threads, and gives memory back.
-import { availableParallelism, totalmem } from 'node:os'
+import { availableParallelism } from 'node:os'
 import { performance } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Logger } from '../../../base/logger.ts'
 import { expecting } from '../../../platform/failures.ts'
 import { idleCpuMs } from '../../../platform/kernel/run-queue.ts'
-import { collectGarbage } from '../../../platform/tuning/settling.ts'
-import { trimAllocator } from '../../../platform/tuning/trimming.ts'
+import { memoryCapacityBytes } from '../../../platform/memory/capacity.ts'
+import { collectGarbage, trimAllocator } from '../../../platform/memory/release.ts'
 import { type Footprint, keptLoads, type Load, maxThreadsFor, shouldCollect, wantedThreads } from './plan.ts'
 import type { ThreadPool } from './pool.ts'
 
 const checkEveryMs = 1_000
-const maxThreads = maxThreadsFor(availableParallelism(), Math.min(totalmem(), process.constrainedMemory() || Infinity))
+const maxThreads = maxThreadsFor(availableParallelism(), memoryCapacityBytes())
 /** By then the workers have collected too, and V8 has freed the buffers. */
 const trimAfterMs = 2_000
 

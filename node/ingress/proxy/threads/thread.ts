@@ -2,7 +2,6 @@
 import type { Socket } from 'node:net'
 import { Worker } from 'node:worker_threads'
 import { reportException } from '../../../base/exceptions.ts'
-import { youngRoom } from '../../../platform/tuning/young-room.ts'
 import type { Limiter } from '../annotated/counting.ts'
 import type { Passwords } from '../annotated/passwords.ts'
 import type { DoorName, IngressPorts } from '../doors.ts'
@@ -19,9 +18,6 @@ export interface SharedParts {
 
 /** Only an `active` thread gets new connections. A `retired` one serves those it has, and may become active again. */
 export type ThreadState = 'starting' | 'active' | 'retired' | 'ending'
-
-/** As the main thread has. */
-const youngMiB = 8
 
 /** Starts the worker when it is created. */
 export class ProxyThread {
@@ -42,8 +38,7 @@ export class ProxyThread {
   constructor(shared: SharedParts, ports: IngressPorts) {
     this.#shared = shared
     const workerData: WorkerSettings = { ports, ticketSecret: shared.ticketSecret, connections: this.#connections }
-    const options = { name: 'proxy', workerData, resourceLimits: youngRoom(youngMiB) }
-    this.#worker = new Worker(new URL('worker.ts', import.meta.url), options)
+    this.#worker = new Worker(new URL(import.meta.resolve('./worker.ts')), { name: 'proxy', workerData })
     this.#worker.on('message', (report: WorkerReport) => this.#hear(report))
     this.ready = this.#firstPong.promise
     this.ended = this.#whenEnded()

@@ -3,8 +3,7 @@
 import { parentPort, workerData } from 'node:worker_threads'
 import { required } from '../../../../protocol/base/assert.ts'
 import { onException } from '../../../base/exceptions.ts'
-import { collectGarbage } from '../../../platform/tuning/settling.ts'
-import { keepTickShape } from '../../../platform/tuning/ticks.ts'
+import { collectGarbage } from '../../../platform/memory/release.ts'
 import type { Limiter } from '../annotated/counting.ts'
 import { type PasswordChecker, questionOf } from '../annotated/passwords.ts'
 import { IngressServer } from '../server.ts'
@@ -77,7 +76,6 @@ function obey(order: WorkerOrder): void {
   }
 }
 
-keepTickShape()
 server.startWithoutListening(ports)
 // A fault in one connection must not end all others.
 onException(({ error }) => report({ kind: 'exception', error }))

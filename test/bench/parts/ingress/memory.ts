@@ -12,7 +12,7 @@ export function memoryMiB(pids: readonly number[], field: 'Rss' | 'Pss' | 'Pss_A
 }
 
 /** All processes below one, without containerd, its shims and the Pods. */
-function ownDescendants(pid: number): readonly number[] {
+export function ownDescendants(pid: number): readonly number[] {
   const own = childrenOf(pid).filter((child) => !basename(commandLine(child)[0] ?? '').startsWith('containerd'))
   return [...own, ...own.flatMap(ownDescendants)]
 }

@@ -5,8 +5,7 @@ import { mkdirSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { hostname } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { getHeapSpaceStatistics, setFlagsFromString, writeHeapSnapshot } from 'node:v8'
-import { runInNewContext } from 'node:vm'
+import { getHeapSpaceStatistics, writeHeapSnapshot } from 'node:v8'
 import { isMainThread, threadId, threadName } from 'node:worker_threads'
 
 const settings = new URL(import.meta.url).searchParams
@@ -33,8 +32,7 @@ async function trimAllocator() {
 }
 
 async function measure({ snapshotPrefix }) {
-  setFlagsFromString('--expose-gc')
-  const collect = runInNewContext('gc')
+  const collect = globalThis.gc
   // Finalizers run between collections, and release more.
   for (let pass = 0; pass < 3; pass++) {
     collect()
@@ -51,8 +49,7 @@ async function measure({ snapshotPrefix }) {
   return { program, isMainThread, heapBytes, externalBytes }
 }
 
-// The thread that trims the allocator lives only for a moment.
-if (hostname() === settings.get('machine') && threadName !== 'trim') {
+if (hostname() === settings.get('machine')) {
   mkdirSync(settings.get('folder'), { recursive: true })
   const server = createServer((socket) => {
     socket.on('error', () => socket.destroy())

@@ -9,6 +9,7 @@ import { yardLayout } from '../../../../node/cli/machines/layout.ts'
 import { openTunnel } from '../../../../node/cli/machines/tunnel.ts'
 import type { Client } from '../../../../node/client/client.ts'
 import { cronJobs } from '../../../../node/client/resource-types.ts'
+import { hasProgram, isRoot } from '../../../runner/machine.ts'
 import type { TestCluster } from '../../../support/clusters/cluster.ts'
 import { buildahIn } from '../../../support/images/builds.ts'
 import { Pebble } from '../../../support/ingress/pebble.ts'
@@ -41,11 +42,21 @@ export interface Soak {
   readonly backUp: (...flags: readonly string[]) => Promise<unknown>
 }
 
+/** What {@link canSoak} checks, for a message. */
+export const soakNeeds = 'root, and the packages buildah, restic, busybox-static and curl'
+
+/** Whether this machine can run the activities. */
+export const canSoak = (): boolean => isRoot && ['buildah', 'restic', 'busybox', 'curl'].every(hasProgram)
+
+/** Call before {@link openSoak}, if readings are to be taken. */
+export function preloadHeapProbe(): void {
+  const probe = new URL(`heap-probe.mjs?machine=${server}&folder=${probeFolder}`, import.meta.url)
+  process.env['NODE_OPTIONS'] = `--import=${probe.href}`
+}
+
 /** Daemons inherit the environment of `shoal up`. */
 function configureDaemons(): void {
-  const probe = new URL(`heap-probe.mjs?machine=${server}&folder=${probeFolder}`, import.meta.url)
   Object.assign(process.env, {
-    NODE_OPTIONS: `--import=${probe.href}`,
     SHOAL_UNUSED_IMAGE_SECONDS: retention.unusedImageSeconds,
     SHOAL_JOURNAL_SIZE: retention.journalMiB,
     SHOAL_LOG_RETENTION_MIB: retention.podLogsMiB,

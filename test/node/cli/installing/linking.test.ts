@@ -17,7 +17,7 @@ import {
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { crc32 } from 'node:zlib'
-import { linkProgram, placed } from '../../../../node/cli/installing/linking.ts'
+import { linkProgram } from '../../../../node/cli/installing/linking.ts'
 import { copyTree } from '../../../../node/cli/installing/tree.ts'
 import { linkedFolder, linkedProgram } from '../../../../node/platform/linked-program.ts'
 
@@ -44,6 +44,7 @@ describe('cli / installing / linking', () => {
       'node/platform/linked-program.ts',
       'node/platform/linked/script.ts',
       'node/platform/linked/kept-code.ts',
+      'node/platform/linked/source-meta.ts',
       'node/platform/source-positions.ts',
       'node/platform/failures.ts',
       'node/platform/files/atomic-write.ts',
@@ -58,7 +59,6 @@ describe('cli / installing / linking', () => {
       'node/network/probe/entry.ts',
       'node/ingress/proxy/annotated/password-worker.ts',
       'node/ingress/proxy/threads/worker.ts',
-      'node/platform/tuning/trim-worker.ts',
     ])
       put(thread, 'console.log(1)')
     put('node/start.ts', "import { fail } from './part/fail.ts'\nconsole.log(import.meta.dirname)\nfail()\n")
@@ -73,7 +73,7 @@ describe('cli / installing / linking', () => {
     equal(await linkProgram(project), true)
     for (const words of [[], ['daemon']]) {
       const [place, frame] = run(project, ...words)
-      equal(join(place ?? ''), join(project, 'node/'))
+      equal(join(place ?? ''), join(project, 'node'))
       // From the sources the column would follow.
       match(frame ?? '', /^ {4}at fail \(file:.*\/node\/part\/fail\.ts:6\)$/)
     }
@@ -136,7 +136,7 @@ describe('cli / installing / linking', () => {
     put('node_modules/newer/index.js', "export const name = 'newer'")
     put(
       'node/start.ts',
-      "const load = (): Promise<typeof import('older')> => import('older')\nvoid Promise.all([load(), import('newer')]).then((both) => console.log(both[0].name, both[1].name))\n",
+      "const load = (): Promise<typeof import('older')> => import('older')\nvoid Promise.all([load(), import('newer')]).then((both) => console.log(both[0].default.name, both[1].name))\n",
     )
     equal(await linkProgram(project), true)
     deepEqual(run(project), ['older newer'])
@@ -221,21 +221,23 @@ describe('cli / installing / linking', () => {
     deepEqual(readdirSync(join(copy, linkedFolder)).sort(), [folder, 'current.json'].sort())
   })
 
-  it('leaves its own templates as they are, so that a linked command can link again', () => {
-    const path = 'node/cli/installing/linking.ts'
-    const source = readFileSync(join(import.meta.dirname, '../../../..', path), 'utf8')
-    ok(!placed(source, path).includes(path))
-  })
-
-  it('leads threads to linked files, and everybody else to the sources', () => {
-    const text = placed(
-      "new Worker(new URL('worker.ts', import.meta.url), {}); read(new URL('./a.proto', import.meta.url))",
-      'node/peer/thread/worker-thread.ts',
-    )
-    equal(
-      text,
-      "new Worker(new URL('./peer-thread.cjs', import.meta.url), {}); read(new URL('./a.proto', new URL('../../../node/peer/thread/worker-thread.ts', import.meta.url).href))",
-    )
+  it('leads threads to linked files and all else to the sources, and leaves strings and lines alone', async () => {
+    const lines = [
+      'interface Unused {}',
+      "console.log(import.meta.resolve('./peer/thread/worker.ts'))",
+      "console.log(new URL('a.proto', import.meta.url).href)",
+      "console.log('import.meta.url')",
+      'console.log(new Error().stack)',
+    ]
+    put('node/start.ts', lines.join('\n'))
+    await linkProgram(project)
+    for (const words of [[], ['daemon']]) {
+      const [thread, file, text, , frame = ''] = run(project, ...words)
+      equal(thread, `file://${project}/${linkedFolder}/${linkedProgram(project)?.folder}/peer-thread.cjs`)
+      equal(file, `file://${project}/node/a.proto`)
+      equal(text, 'import.meta.url')
+      ok(frame.includes(`${project}/node/start.ts:5`), frame)
+    }
   })
 
   it('has all that a daemon loads at once in three scripts, and not much more than today', async function () {

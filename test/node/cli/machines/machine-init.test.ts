@@ -1,6 +1,7 @@
 // A machine's first process: golden text, and every argument reaches the daemon as it was given.
 import { equal, ok } from 'node:assert/strict'
 import { machineInit } from '../../../../node/cli/machines/machine-init.ts'
+import { daemonFlags } from '../../../../node/platform/memory/node-flags.ts'
 import { machineLayout, type YardConfig } from '../../../../node/cli/machines/layout.ts'
 import { runCommand } from '../../../../node/platform/processes.ts'
 import { matchesGolden } from '../../../support/golden.ts'
@@ -22,6 +23,6 @@ describe('cli / machines / machine init', () => {
     const line = machineInit(config, machine, ["it's", 'a b', '$HOME']).split('\n').find((text) => text.startsWith('supervise daemon ')) ?? ''
     ok(line.endsWith(' &'))
     const { stdout } = await runCommand('bash', ['-c', line.replace('supervise daemon ahead', "printf '%s\\n'").slice(0, -2)])
-    equal(stdout, "/n/node\n--no-memory-protection-keys\n/s/main.ts\ndaemon\nit's\na b\n$HOME\n")
+    equal(stdout, `/n/node\n${daemonFlags.join('\n')}\n/s/main.ts\ndaemon\nit's\na b\n$HOME\n`)
   })
 })

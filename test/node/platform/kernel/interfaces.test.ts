@@ -108,13 +108,16 @@ describe('platform / interfaces', () => {
     )
   })
 
-  it('libraries get the same answer', () => {
-    equal(
+  it('libp2p gets the kept answer', () => {
+    deepEqual(
       onMachine(`
+      const { getThinWaistAddresses } = await import('${import.meta.resolve('@libp2p/utils')}')
+      const { multiaddr } = await import('${import.meta.resolve('@multiformats/multiaddr')}')
       keepInterfaces()
-      console.log(os.networkInterfaces === networkInterfaces ? 1 : JSON.stringify(Object.keys(os.networkInterfaces()).length))
+      os.networkInterfaces().kept = [{ family: 'IPv4', address: '192.0.2.7' }]
+      console.log(JSON.stringify(getThinWaistAddresses(multiaddr('/ip4/0.0.0.0/tcp/1'))))
     `),
-      0,
+      ['/ip4/192.0.2.7/tcp/1'],
     )
   })
 })
