@@ -10,7 +10,7 @@ import { isIP, SocketAddress } from 'node:net'
 import { messageOf } from '../base/errors.ts'
 import { ifMissing } from '../platform/failures.ts'
 import type { AccountSettings } from './model/account.ts'
-import { challengePrefix } from './model/challenges.ts'
+import { challengePrefix } from '../ingress/model/challenges.ts'
 import { lookupTimeoutMs, mostAddresses, probeTimeoutMs } from './limits.ts'
 import {
   failedLookup,

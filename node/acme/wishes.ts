@@ -1,5 +1,5 @@
 // Follows what decides which certificates are wanted, and says for which Secrets the answer has changed.
-import { GatewayObjects } from '../client/gateway-objects.ts'
+import { GatewayObjects } from '../ingress/client/gateway-objects.ts'
 import { type Informer, together } from '../client/informer.ts'
 import type { Informers } from '../client/informers.ts'
 import { Lookups } from '../client/lookups.ts'

@@ -28,6 +28,7 @@ import type { AuditPlace } from './audit/desk.ts'
 import type { Call, Fence } from './call.ts'
 import type { RunCommand } from './commands/gate.ts'
 import { Aggregation } from './aggregation.ts'
+import type { ApiFeatures } from './features.ts'
 import { Cohorts } from './flow/cohorts.ts'
 import { FlowControl } from './flow/flow-control.ts'
 import { InformerPace } from './flow/informer-pace.ts'
@@ -63,6 +64,7 @@ export interface ApiServerDeps {
   readonly store: StateReader
   readonly agreed: AgreedState<Transaction, TransactionResult>
   readonly resources: readonly ResourceDefinition[]
+  readonly features: ApiFeatures
   readonly clock: Clock
   readonly random: Random
   readonly ids: Ids
@@ -159,7 +161,7 @@ export class ApiServer implements Startable {
       nowMs: () => deps.clock.wallMs(),
       flags: options.flags ?? {},
     })
-    const handler = new Handler({ rest, isWorking: deps.isWorking, aggregation, images: deps.images, tokens: this.tokens, bearers, kubelets: deps.kubelets, paths, serverAddress: options.serverAddress, usage: new KubeletUsage({ kubelets: deps.kubelets, clock: deps.clock, logger: this.#logger }) })
+    const handler = new Handler({ rest, features: deps.features, isWorking: deps.isWorking, aggregation, images: deps.images, tokens: this.tokens, bearers, kubelets: deps.kubelets, paths, serverAddress: options.serverAddress, usage: new KubeletUsage({ kubelets: deps.kubelets, clock: deps.clock, logger: this.#logger }) })
     const renderer = { storage: this.storage, nowMs: () => deps.clock.wallMs() }
     const room = new Room(deps.metrics, deps.clock)
     const connections = new Connections(room, deps.clock, deps.metrics)
@@ -167,7 +169,7 @@ export class ApiServer implements Startable {
     const areProcessorsShort = shortageOf(deps.clock, mainWaitedMs, shortageShare)
     const flows = new FlowControl(rest, deps.clock)
     deps.metrics.lookUp(() => [flows.nominalSeats()])
-    const front = new Front({ handler, pace: new WatchPace(deps.clock, areProcessorsShort), flows, room, connections, tokens: this.tokens, ...team, storage: this.storage, readableNamespaces: (user) => readableNamespaces(user, namespaceNames(rest), rest.rbac), renderer, clock: deps.clock, logger: this.#logger, metrics: deps.metrics })
+    const front = new Front({ handler, loadRollback: deps.features.loadRollback, pace: new WatchPace(deps.clock, areProcessorsShort), flows, room, connections, tokens: this.tokens, ...team, storage: this.storage, readableNamespaces: (user) => readableNamespaces(user, namespaceNames(rest), rest.rbac), renderer, clock: deps.clock, logger: this.#logger, metrics: deps.metrics })
     this.#upgrades = new Upgrades({ front, handler, aggregation, rest, renderer, kubelets: deps.kubelets, logger: this.#logger })
     const pace = new InformerPace(deps.clock, shortageOf(deps.clock, mainWaitedMs, informerShortageShare))
     this.#inProcess = { handler, pace, auditing, storage: this.storage, clock: deps.clock, record: clientRecorder(deps.metrics) }
@@ -256,6 +258,7 @@ function restOf(deps: ApiServerDeps, storage: Storage, options: ApiServerOptions
     storage, kinds, rbac, clock: deps.clock, random: deps.random, ids: deps.ids, isGuest: deps.isGuest, isFollower: deps.isFollower, release: deps.release,
     featureLevel: deps.featureLevel,
     ranges: options.ranges ?? earlierNetwork,
+    admissionFeatures: deps.features.admission,
     admission: { defaultTolerationSeconds: options.defaultTolerationSeconds },
   }
 }

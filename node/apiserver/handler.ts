@@ -4,7 +4,7 @@ import type { TokenReader } from '../identity/authentication.ts'
 import type { Tokens } from '../identity/tokens.ts'
 import { mastersGroup, nodeOf } from '../identity/users.ts'
 import type { User } from '../identity/users.ts'
-import { imagesResource } from '../images/model/upload.ts'
+import { imagesResource } from '../objects/images/reference.ts'
 import type { JsonObject } from '../objects/json.ts'
 import { hasResource } from '../objects/releases/changes.ts'
 import type { ResourceDefinition } from '../resources/types.ts'
@@ -12,6 +12,7 @@ import { attributesOf, decide, refusal } from './access/authorizing.ts'
 import type { Aggregation } from './aggregation.ts'
 import { annotateDecision } from './audit/annotations.ts'
 import type { Answer, Call } from './call.ts'
+import type { ApiFeatures } from './features.ts'
 import { withConversions } from './verbs/conversions.ts'
 import { createObject } from './verbs/creating.ts'
 import { deleteCollection, deleteObject } from './verbs/deleting.ts'
@@ -24,7 +25,7 @@ import { PodsByNode } from './access/pods-by-node.ts'
 import { outlinedFor } from './outlines/outlined-state.ts'
 import { patchObject } from './verbs/patching.ts'
 import { getObject, listObjects } from './verbs/reading.ts'
-import type { RequestInfo, ResourceRequest } from './request-info.ts'
+import { requestInfo, type RequestInfo, type ResourceRequest } from './request-info.ts'
 import { allObjects, findObject } from './rest.ts'
 import type { Rest } from './rest.ts'
 import { createReview, reviewOf } from './verbs/reviews.ts'
@@ -45,6 +46,7 @@ export type ImageUploads = (call: Call, info: ResourceRequest) => Promise<Answer
 
 export interface HandlerDeps {
   readonly rest: Rest
+  readonly features: ApiFeatures
   readonly tokens: Tokens
   /** Knows all tokens that the API takes, for TokenReviews. */
   readonly bearers: TokenReader
@@ -78,6 +80,7 @@ export class Handler {
       podsOn: (node) => pods.on(node),
       find: (group, resource, namespace, name) => findObject(rest, group, resource, namespace, name),
       volumes: () => allObjects(rest, '', 'persistentvolumes'),
+      needsSecret: deps.features.nodeNeedsSecret,
       isGuest: rest.isGuest,
       isFollower: rest.isFollower,
     }
@@ -86,6 +89,14 @@ export class Handler {
   /** The Pods that are bound to a node, as this peer has them now. */
   podsOn(node: string): Iterable<JsonObject> {
     return this.#nodeView.podsOn(node)
+  }
+
+  /** What a request asks for, the paths of features included. */
+  requestInfo(method: string, path: string, query: URLSearchParams): RequestInfo {
+    const ofFeature = this.#deps.features.paths.get(path)
+    if (ofFeature === undefined) return requestInfo(method, path, query)
+    const namespace = query.get('namespace') ?? ''
+    return { kind: 'resource', ...ofFeature.authorizedAs, namespace, name: '', rest: '', featurePath: path }
   }
 
   /** Throws the refusal unless the user may. */
@@ -138,7 +149,8 @@ export class Handler {
       return await this.#elsewhere(call, group, version, forms) ??
         discover({ kinds: rest.kinds, release: rest.release(), remotes: version === '' ? await aggregation.versions() : [] }, info.path, forms.aggregated, this.#deps.serverAddress) ?? paths.handle(call, info.path, forms.accept ?? '')
     }
-    if (info.isTraffic === true) return (await import('./usage/traffic.ts')).answerTraffic(this.#deps, call)
+    const ofFeature = this.#deps.features.paths.get(info.featurePath ?? '')
+    if (ofFeature !== undefined) return ofFeature.answer(this.#deps, call)
     return withConversions(rest, () => this.#resource(call, info, forms))
   }
 
@@ -182,7 +194,7 @@ export class Handler {
     const special = subresourceOf(info.group, info.resource, info.subresource)
     if (special !== undefined) {
       if (![...special.verbs, ...special.unnamedVerbs ?? []].includes(info.verb)) throw methodNotAllowed()
-      return special.handle({ rest, tokens, kubelets }, call, { definition, namespace, name: info.name, rest: info.rest })
+      return special.handle({ rest, tokens, kubelets, beforeEviction: this.#deps.features.beforeEviction }, call, { definition, namespace, name: info.name, rest: info.rest })
     }
     if (info.subresource === 'scale' && definition.scale !== undefined) return handleScale(rest, call, definition, namespace, info.name)
     return this.#view(seen, call, definition, namespace, info.name, info.subresource)

@@ -16,7 +16,6 @@ import type { Auditing } from './audit/auditing.ts'
 import type { Answer, Call, Fence, WatchFrame } from './call.ts'
 import type { InformerPace } from './flow/informer-pace.ts'
 import type { Handler } from './handler.ts'
-import { requestInfo } from './request-info.ts'
 import { answeredObject } from './repeating.ts'
 import { badRequest, failure, internalError, noSuchResource } from './status.ts'
 import { apiVersionOf } from './storage.ts'
@@ -46,7 +45,7 @@ export function inProcessTransport({ handler, storage, clock, record, pace, audi
   }
   const answerTo = async (request: ApiRequest, signal: AbortSignal): Promise<Answer> => {
     const call = callOf(request, signal)
-    const info = requestInfo(call.method, call.path, call.query)
+    const info = handler.requestInfo(call.method, call.path, call.query)
     const startMs = clock.bootMs()
     const answered = (code: number): void => record(call.method, code, clock.bootMs() - startMs)
     const work = (): Promise<Answer> => {

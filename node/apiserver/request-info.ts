@@ -2,7 +2,6 @@
 // Authorisation and dispatch both use it, so that what was allowed is what is done. It looks at no state.
 // Source: Kubernetes' request attributes (Kubernetes documentation, "Authorization: determine the request verb").
 import { controlPrefix } from '../base/control.ts'
-import { accessLogPath, trafficPath } from '../ingress/model/traffic/paths.ts'
 import { openRouteOf } from './commands/routes.ts'
 
 export interface ResourceRequest {
@@ -20,8 +19,8 @@ export interface ResourceRequest {
   readonly rest: string
   /** It is for a route of the control socket. */
   readonly isCommand?: true
-  /** It is for the traffic of Ingresses and Gateways. */
-  readonly isTraffic?: true
+  /** It is for this path of a feature, and only authorized as the resource. */
+  readonly featurePath?: string
 }
 
 export interface PathRequest {
@@ -46,7 +45,6 @@ export function truthy(value: string | null): boolean {
 
 /** Parses a path. `query` decides between list and watch. Segments are decoded; empty ones are skipped as the reference does. */
 export function requestInfo(method: string, path: string, query: URLSearchParams): RequestInfo {
-  if (path === trafficPath || path === accessLogPath) return trafficInfo(path, query)
   const parts = path.split('/').filter((part) => part !== '').map(decodeSegment)
   const verb = verbOf[method] ?? method.toLowerCase()
   const core = parts[0] === 'api' && parts.length >= 3
@@ -72,14 +70,6 @@ function commandInfo(method: string, path: string): ResourceRequest {
   const verb = openRouteOf(method, routePath)?.clearance === 'reader' ? 'get' : method === 'DELETE' ? 'delete' : 'create'
   const place = { namespace: '', resource: 'commands', name: routePath.slice(1), subresource: '', rest: '' }
   return { kind: 'resource', verb, group: 'shoal.dev', version: 'v1', ...place, isCommand: true }
-}
-
-/** To RBAC and the audit policy, the plots are a list of Ingresses, and the access log is the log of all Pods. */
-function trafficInfo(path: string, query: URLSearchParams): ResourceRequest {
-  const asked = path === trafficPath
-    ? { verb: 'list', group: 'networking.k8s.io', resource: 'ingresses', subresource: '' }
-    : { verb: 'get', group: '', resource: 'pods', subresource: 'log' }
-  return { kind: 'resource', version: 'v1', ...asked, namespace: query.get('namespace') ?? '', name: '', rest: '', isTraffic: true }
 }
 
 interface Place {

@@ -10,7 +10,7 @@ import { metadataOf } from '../objects/encoding.ts'
 import type { ObjectMeta } from '../objects/generated/meta-v1.ts'
 import type { JsonObject } from '../objects/json.ts'
 import type { ResourceDefinition, StoredObjects, StrategyContext } from '../resources/types.ts'
-import type { AdmissionOptions, AdmissionWorld } from './admission/types.ts'
+import type { AdmissionFeatures, AdmissionOptions, AdmissionWorld } from './admission/types.ts'
 import { inVersion } from './conversion-webhook.ts'
 import type { ConversionWorld } from './conversion-webhook.ts'
 import type { RequestInfo } from './request-info.ts'
@@ -41,6 +41,7 @@ export interface Rest {
   readonly ids: Ids
   readonly rbac: RbacSource
   readonly admission: AdmissionOptions
+  readonly admissionFeatures: AdmissionFeatures
   readonly isGuest: IsGuest
   /** Whether such a guest is trusted. Without it none is. */
   readonly isFollower?: IsGuest | undefined
@@ -81,6 +82,7 @@ export const conversionWorld = (rest: Rest): ConversionWorld => ({ findService: 
 export function admissionWorld(rest: Rest): AdmissionWorld {
   return {
     options: rest.admission,
+    features: rest.admissionFeatures,
     rbac: rest.rbac,
     ranges: rest.ranges,
     isGuest: rest.isGuest,

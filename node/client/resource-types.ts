@@ -21,7 +21,6 @@ import type { ClusterRole, ClusterRoleBinding, Role, RoleBinding } from '../obje
 import type { CSIDriver, CSINode, CSIStorageCapacity, StorageClass, VolumeAttachment, VolumeAttributesClass } from '../objects/generated/storage-v1.ts'
 import type { VolumeSnapshot, VolumeSnapshotClass, VolumeSnapshotContent } from '../objects/volumes/snapshots.ts'
 import type { AddressPool } from '../objects/services/address-pool.ts'
-import type { BackendTlsPolicy, Gateway, GatewayClass, GrpcRoute, HttpRoute, ListenerSet, ReferenceGrant, TransportRoute } from '../ingress/model/gateway/types.ts'
 import type { ApiObject } from './types.ts'
 
 /** Where a kind is found in the API. `T` is the type of its objects. */
@@ -97,17 +96,6 @@ export const roleBindings = resourceType<RoleBinding>('rbac.authorization.k8s.io
 export const clusterRoles = resourceType<ClusterRole>('rbac.authorization.k8s.io', 'v1', 'clusterroles', 'ClusterRole', false)
 export const tokenReviews = resourceType<TokenReview>('authentication.k8s.io', 'v1', 'tokenreviews', 'TokenReview', false)
 export const subjectAccessReviews = resourceType<SubjectAccessReview>('authorization.k8s.io', 'v1', 'subjectaccessreviews', 'SubjectAccessReview', false)
-export const gatewayClasses = resourceType<GatewayClass>('gateway.networking.k8s.io', 'v1', 'gatewayclasses', 'GatewayClass', false)
-export const gateways = resourceType<Gateway>('gateway.networking.k8s.io', 'v1', 'gateways', 'Gateway', true)
-export const httpRoutes = resourceType<HttpRoute>('gateway.networking.k8s.io', 'v1', 'httproutes', 'HTTPRoute', true)
-export const grpcRoutes = resourceType<GrpcRoute>('gateway.networking.k8s.io', 'v1', 'grpcroutes', 'GRPCRoute', true)
-export const tlsRoutes = resourceType<TransportRoute>('gateway.networking.k8s.io', 'v1', 'tlsroutes', 'TLSRoute', true)
-export const tcpRoutes = resourceType<TransportRoute>('gateway.networking.k8s.io', 'v1', 'tcproutes', 'TCPRoute', true)
-export const udpRoutes = resourceType<TransportRoute>('gateway.networking.k8s.io', 'v1', 'udproutes', 'UDPRoute', true)
-export const listenerSets = resourceType<ListenerSet>('gateway.networking.k8s.io', 'v1', 'listenersets', 'ListenerSet', true)
-export const backendTlsPolicies = resourceType<BackendTlsPolicy>('gateway.networking.k8s.io', 'v1', 'backendtlspolicies', 'BackendTLSPolicy', true)
 export const volumeSnapshots = resourceType<VolumeSnapshot>('snapshot.storage.k8s.io', 'v1', 'volumesnapshots', 'VolumeSnapshot', true)
 export const volumeSnapshotContents = resourceType<VolumeSnapshotContent>('snapshot.storage.k8s.io', 'v1', 'volumesnapshotcontents', 'VolumeSnapshotContent', false)
 export const volumeSnapshotClasses = resourceType<VolumeSnapshotClass>('snapshot.storage.k8s.io', 'v1', 'volumesnapshotclasses', 'VolumeSnapshotClass', false)
-/** In the version that all releases of Gateway API have. */
-export const referenceGrants = resourceType<ReferenceGrant>('gateway.networking.k8s.io', 'v1beta1', 'referencegrants', 'ReferenceGrant', true)

@@ -25,7 +25,7 @@ export async function withAvailability(report: DoctorReport, parts: Availability
     .map(({ name, zone, peer: id }) => ({ name, zone, votes: peer.voters().includes(id), isAlive: !dead.has(name) }))
     .sort((a, b) => compareTexts(a.name, b.name))
   try {
-    const { readAvailability } = await import('../client/availability.ts')
+    const { readAvailability } = await import('../why/reading/availability.ts')
     const paths = report.paths ?? (await location?.paths())
     return { ...report, availability: await readAvailability(client, members, paths?.pairs ?? [], clock.wallMs()) }
   } catch (error) {

@@ -19,7 +19,7 @@ import type { ControlRoutes } from './control-server.ts'
 import { needsAdminCertificate } from './errors.ts'
 
 const listSnapshots: ListSnapshots = async (...asked) =>
-  (await import('../copies/restic/place-snapshots.ts')).listSnapshots(...asked)
+  (await import('../backup/restic/place-snapshots.ts')).listSnapshots(...asked)
 
 function fieldsIn(asked: unknown): PlaceFields {
   const fields = fieldOf(asked, 'fields')

@@ -21,7 +21,7 @@ import { untilAborted } from '../client/until-aborted.ts'
 import type { Controller, ControllerDeps, ControllerFactory } from './controller.ts'
 import { backoffBaseMs, backoffMostMs, progressEveryMs, queueCapacity, queueConcurrency, timeMovedMs } from './limits.ts'
 import { queueAdds, queueDepth, queueSeconds, runRetries, runSeconds } from './metrics.ts'
-import { controllers } from './registry.ts'
+import { type ControllerFeatures, controllersWith } from './registry.ts'
 import { discoveredCatalog } from './resource-catalog.ts'
 
 /** The name of the work in the assignment table. */
@@ -55,7 +55,8 @@ export interface ControllersDeps {
   readonly objects?: SharedObjects
   /** What a reconcile waits for if the thread has been busy for long. After a takeover there are thousands that ask nobody. */
   readonly afterLongTurn?: () => Promise<void> | undefined
-  /** More controllers, from the composition root. */
+  readonly features: ControllerFeatures
+  /** More controllers, which need keys, the store or the network. */
   readonly more?: readonly ControllerFactory[]
   /** Freeze every object deeply; for tests. */
   readonly freeze?: boolean
@@ -100,7 +101,7 @@ class ControllersTerm implements Term {
       catalog: discoveredCatalog(transport, clock),
       events: (component) => createEventRecorder({ client, clock, random, logger, metrics }, component),
     }
-    this.#controllers = [...controllers, ...(deps.more ?? [])].map((make) => make(parts))
+    this.#controllers = [...controllersWith(deps.features), ...(deps.more ?? [])].map((make) => make(parts))
   }
 
   start(): void {

@@ -15,8 +15,6 @@ import { ephemeralClaimController } from './ephemeral-claim/controller.ts'
 import { eventExpiryController } from './event-expiry/controller.ts'
 import { flowSchemaController } from './flow-schema/controller.ts'
 import { garbageController } from './garbage/controller.ts'
-import { gatewayController } from '../ingress/controllers/gateway/controller.ts'
-import { ingressController } from '../ingress/controllers/ingress/controller.ts'
 import { jobController } from './job/controller.ts'
 import { announcerController } from './load-balancer/announcer.ts'
 import { loadBalancerController } from './load-balancer/controller.ts'
@@ -24,7 +22,7 @@ import { hpaController } from './hpa/controller.ts'
 import { namespaceController } from './namespace/controller.ts'
 import { nodeLifecycleController } from './node-lifecycle/controller.ts'
 import { persistentVolumeController } from './persistent-volume/controller.ts'
-import { fencingController } from './persistent-volume/fencing/controller.ts'
+import type { RecoveryFactory } from './persistent-volume/recovery.ts'
 import { podGcController } from './pod-gc/controller.ts'
 import { replicaSetController } from './replicaset/controller.ts'
 import { replicationController } from './replicaset/replication-controller.ts'
@@ -37,11 +35,19 @@ import { ipAddressController } from './service-cidr/addresses.ts'
 import { serviceCidrController } from './service-cidr/controller.ts'
 import { statefulSetController } from './statefulset/controller.ts'
 import { storageClassController } from './storage-class/controller.ts'
+import type { FeatureClass } from './storage-class/plan.ts'
 import { volumeAttributesController } from './volume-attributes/controller.ts'
 import { volumeSnapshotController } from './volume-snapshot/controller.ts'
 
-/** Every controller that Shoal itself brings. */
-export const controllers: readonly ControllerFactory[] = [
+/** What features add to the controllers. */
+export interface ControllerFeatures {
+  readonly controllers: readonly ControllerFactory[]
+  readonly storageClasses: readonly FeatureClass[]
+  readonly volumeRecovery: RecoveryFactory
+}
+
+/** The controllers of Kubernetes, and those of the features. */
+export const controllersWith = (features: ControllerFeatures): readonly ControllerFactory[] => [
   nodeLifecycleController,
   endpointSliceController,
   endpointsController,
@@ -55,9 +61,9 @@ export const controllers: readonly ControllerFactory[] = [
   jobController,
   cronJobController,
   disruptionController,
-  storageClassController,
-  persistentVolumeController,
-  fencingController,
+  (deps) => storageClassController(deps, features.storageClasses),
+  (deps) => persistentVolumeController(deps, features.volumeRecovery),
+  ...features.controllers,
   volumeAttributesController,
   volumeSnapshotController,
   attachDetachController,
@@ -71,8 +77,6 @@ export const controllers: readonly ControllerFactory[] = [
   ipAddressController,
   loadBalancerController,
   announcerController,
-  ingressController,
-  gatewayController,
   garbageController,
   serviceAccountController,
   tokenSecretController,

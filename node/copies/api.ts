@@ -7,9 +7,7 @@ export {
   type Copy,
   copyWithData,
   failureOf,
-  fillAnnotation,
   fillingFrom,
-  isToBeFilled,
   newestCopy,
   repositoriesOf,
   sourcesOf,
@@ -31,7 +29,9 @@ export {
 export { portableFormat, recordAnnotation, recordOf, snapshotIn } from './model/record.ts'
 export {
   discarding,
+  fillAnnotation,
   filling,
+  isToBeFilled,
   moveFinalizer,
   moving,
   previousVolume,
@@ -42,7 +42,7 @@ export {
   replaceVolume,
   replaceWith,
   whyClosed,
-} from './model/replacing/annotations.ts'
+} from '../objects/volumes/replacement.ts'
 export {
   ageWords,
   type Choice,

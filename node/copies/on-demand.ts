@@ -4,10 +4,10 @@
 import { stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Startable } from '../base/lifecycle.ts'
+import { isToBeFilled } from '../objects/volumes/replacement.ts'
 import type { Station, StationDeps } from './station.ts'
 import type { PersistentVolume } from '../objects/generated/core-v1.ts'
 import { assignmentAnnotation } from './model/assignment.ts'
-import { isToBeFilled } from './model/copies.ts'
 import { homeOf } from '../objects/volumes/matching.ts'
 import { ifMissing } from '../platform/failures.ts'
 

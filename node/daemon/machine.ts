@@ -1,7 +1,7 @@
 // What a full peer and a guest both run for Pods of their machine: network, kubelet, and their part in upgrades,
 // started in the order in which they need each other. Both read the cluster through the API; whose API that is, is the
 // caller's matter. It decides nothing itself.
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import type { Random } from '../../protocol/base/random.ts'
 import { isFollower, isTrusted } from '../../protocol/base/roles.ts'
 import { requestTo } from '../apiserver/kubelets/kubelet-connection.ts'
@@ -16,6 +16,10 @@ import type { Informers } from '../client/informers.ts'
 import { LocalInformers } from '../client/local/local-informers.ts'
 import { loneStart } from '../client/local/lone-start.ts'
 import { nodes as nodeType, persistentVolumes, services as serviceType } from '../client/resource-types.ts'
+import { copyWithData } from '../copies/api.ts'
+import { type EdgeDeps, openEdge } from '../edge/node-edge.ts'
+import { ingressPorts } from '../ingress/port-claims.ts'
+import { trafficOnDemand } from '../ingress/proxy/traffic/on-demand.ts'
 import { clusterNetworks } from '../objects/services/cluster-networks.ts'
 import { keepDirect } from '../platform/outside/route.ts'
 import type { Transport } from '../client/types.ts'
@@ -139,21 +143,30 @@ export async function runMachine(
   if (role === 'peer' && !peer.agreed.quorum()) await run(loneStart(localInformers, peer.lease))
   const ipamDirectory = join(options.dataDirectory, 'ipam')
   await repairCniFiles(networkLogger, ipamDirectory)
+  const networkDeps = {
+    informers: localInformers,
+    membership: peer.members,
+    clock,
+    metrics,
+    logger: networkLogger,
+    nodePorts,
+    events: createEventRecorder({ client: api.events, clock, random, metrics, logger: networkLogger }, 'ingress', name),
+  }
+  const traffic = trafficOnDemand(networkDeps, options.dataDirectory)
+  const onTraffic: EdgeDeps['onTraffic'] = (report) => void traffic().then(({ history }) => history.add(report))
+  const edgeSettings = {
+    dataDirectory: resolve(options.dataDirectory),
+    nodeName: name,
+    domain: clusterDomain,
+    dnsAddress,
+  }
   const network = await run(
     new Network(
       {
-        informers: localInformers,
-        membership: peer.members,
-        clock,
-        metrics,
-        logger: networkLogger,
+        ...networkDeps,
         backend: location.backend(),
-        nodePorts,
-        events: createEventRecorder(
-          { client: api.events, clock, random, metrics, logger: networkLogger },
-          'ingress',
-          name,
-        ),
+        openEdge: () => openEdge({ ...networkDeps, onTraffic }, edgeSettings),
+        edgePorts: ingressPorts,
         isTrustedMember: () =>
           !peer.removed() && peer.peers().some((record) => record.name === name && isTrusted(record)),
       },
@@ -248,10 +261,11 @@ export async function runMachine(
         ),
       packageFile: (hash) => upgrader.station?.packageFile(hash),
       undoReach: { nodes: () => access.nodes(), journalSinceMs: () => journal.reach().oldestMs },
+      copyWithData,
       serveCopies: async (asked, exchange) => (await copying.station()).desk.answer(asked, exchange),
       serveCommand: api.serveCommand,
       machines: () => nodeCache.size,
-      ingressTraffic: async (query) => (await network.traffic()).answer(query),
+      ingressTraffic: async (query) => (await traffic()).answer(query),
       networkReady: () => network.ready(),
       place: () => location.nodePlace(),
       isShuttingDown: () => shutdown.isUnderWay,
@@ -341,6 +355,7 @@ function copyingOf(
     {
       ...common,
       self,
+      openPlace: async (to, fields) => (await import('../backup/restic/place-files.ts')).openPlaceFiles(to, fields),
       instants: kubelet.instants,
       makeRoom: () => kubelet.makeRoom(),
       client: createClient(api.volumes),

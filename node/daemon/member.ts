@@ -38,6 +38,7 @@ import { type UploadsOnDemand, uploadsOnDemand } from '../images/on-demand.ts'
 import { Prepuller } from '../images/prepuller.ts'
 import { projectCredentials } from '../images/project-credentials.ts'
 import { drain, endRest, forgetNode } from '../control/leaving.ts'
+import { apiFeatures } from './api-features.ts'
 import { archivesDirectory, kubeletCertificates, type Machine, type MemberDeps, runMachine } from './machine.ts'
 import { PeerViews } from '../apiserver/dashboard/peer-views.ts'
 import { processorMs, recordProcess } from './process-metrics.ts'
@@ -85,6 +86,7 @@ export async function runMember(deps: MemberDeps, options: Settings, address: st
   let routes: ControlRoutes = {}
   const api = createApiServer(
     {
+      features: apiFeatures,
       store: shown, agreed: concealing(peer.agreed, dataKey), resources, clock, random, metrics, kubelets: access, logger, mainWaitedMs: mainThreadWait(),
       ids: { uid: () => randomUUID(), suffix: (length) => nameSuffix(random.integer.bind(random), length) },
       tokenKeys: () => peer.keys.tokenVerifiers(), signToken: (keyId, input) => peer.signing.token(keyId, input), proxyCertificate: () => access.frontProxy(), isMember: (certificate) => isMember(store, certificate), judgePerson: judgeOfPeople(store, () => peer.keys.formerAuthorities()),

@@ -1,6 +1,6 @@
 // The roles and bindings that every cluster begins with, so that RBAC lets the usual groups do the usual things.
 // It only lists them; who creates them, and when, is decided elsewhere.
-import { imagesResource } from '../images/model/upload.ts'
+import { imagesResource } from '../objects/images/reference.ts'
 import type { JsonObject } from '../objects/json.ts'
 import { bootstrapPolicyText } from './generated/bootstrap-policy.ts'
 

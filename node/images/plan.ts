@@ -5,7 +5,7 @@ import type { Node } from '../objects/generated/core-v1.ts'
 import { allowsNode } from '../objects/pods/node-match.ts'
 import { prepulledCopies, unknownImageBytes } from './limits.ts'
 import type { PinnedImage } from './model/pinned.ts'
-import { isUploaded, repositoryOf } from './model/reference.ts'
+import { isUploaded, repositoryOf } from '../objects/images/reference.ts'
 
 /**
  * The order in which peers are asked for an image, and to keep it. All machines come to the same one, so the first peer

@@ -6,7 +6,7 @@ import { credentialsFor } from '../kubelet/images/credentials.ts'
 import type { PullCredentials } from '../kubelet/images/pull-rights.ts'
 import type { Secret } from '../objects/generated/core-v1.ts'
 import { loginSecretName } from './model/lookup.ts'
-import { registryOf } from './model/names.ts'
+import { registryOf } from '../objects/images/names.ts'
 
 /** Where credentials come from. */
 export interface CredentialSources {

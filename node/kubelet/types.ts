@@ -17,6 +17,7 @@ import type { Runtime } from './runtime/types.ts'
 import type { MachineRefusal, ServeCommand, ServeCopies } from './server/access.ts'
 import type { VolumeInstants } from './volumes/instant/types.ts'
 import type { UndoReach } from './volumes/kept/folder-keeper.ts'
+import type { CopyWithData } from './volumes/types.ts'
 
 export interface KubeletDeps {
   /** How many machines the cluster has; few when absent. */
@@ -59,6 +60,7 @@ export interface KubeletDeps {
   readonly packageFile?: (hash: string) => string | undefined
   /** Tells how long the folders of deleted volumes are needed. */
   readonly undoReach?: UndoReach
+  readonly copyWithData: CopyWithData
   /** Answers requests for the repositories that have copies of volumes. Without it this machine holds none. */
   readonly serveCopies?: ServeCopies
   /** Answers the commands of followers. Without it this machine does not hold the state. */

@@ -3,30 +3,29 @@
 import type { Startable } from '../base/lifecycle.ts'
 import type { Family } from '../objects/services/ip-families.ts'
 import { isIpv6On } from '../platform/ipv6.ts'
-import { Ingress, type IngressDeps } from '../ingress/proxy/ingress.ts'
 import { AddressHolder, type HolderDeps } from './loadbalancer/holder.ts'
 
 export class Entrances implements Startable {
   readonly #holder: AddressHolder
-  readonly #ingress: Ingress
+  readonly #routing: Startable
 
   /** `outside`: the interface towards other machines. */
-  constructor(deps: HolderDeps & IngressDeps, self: string, outside: string, families: readonly Family[]) {
+  constructor(deps: HolderDeps, routing: Startable, self: string, outside: string, families: readonly Family[]) {
     this.#holder = new AddressHolder(deps, {
       self,
       outside,
       families: families.filter((family) => family === 'IPv4' || isIpv6On(outside)),
     })
-    this.#ingress = new Ingress(deps, self)
+    this.#routing = routing
   }
 
   async start(): Promise<void> {
     await this.#holder.start()
-    await this.#ingress.start()
+    await this.#routing.start()
   }
 
   async stop(willReturn = false): Promise<void> {
-    await this.#ingress.stop()
+    await this.#routing.stop()
     await this.#holder.stop(willReturn)
   }
 }

@@ -16,11 +16,9 @@ import { nodes, pods, services } from '../client/resource-types.ts'
 import { slicesByService } from '../client/slices-by-service.ts'
 import { listeningPorts, socketsAt } from '../platform/kernel/listening-ports.ts'
 import { FollowedZone } from './dns/followed-zone.ts'
-import type { NodeTraffic } from '../ingress/proxy/traffic/node-traffic.ts'
-import { currentPid, edgeDirectory } from './edge/files.ts'
-import { edgeProgram, EdgeSupervisor, type SupervisorDeps } from './edge/supervisor.ts'
 import { fencedPods } from '../objects/pods/fence.ts'
 import { familyOf, podNetworkIpv6 } from '../objects/services/ip-families.ts'
+import type { EdgeProcess } from './edge-process.ts'
 import type { Entrances } from './entrances.ts'
 import { probeFailed } from './errors.ts'
 import { findings, isTaken, waysFrom } from './examination.ts'
@@ -37,6 +35,7 @@ import { HealthPorts } from './proxy/health-ports.ts'
 import { PeerPorts } from './proxy/peer-ports.ts'
 import { PolicyEnforcer } from './policy/enforcer.ts'
 import { NftDriver } from './proxy/nft-driver.ts'
+import type { PortClaimant } from './proxy/port-claims.ts'
 import { PortFile } from './proxy/port-file.ts'
 import { Proxy } from './proxy/proxy.ts'
 import { stopEach } from './stopping.ts'
@@ -50,6 +49,8 @@ export interface NetworkDeps {
   readonly metrics: Metrics
   /** For what people must put right in objects. */
   readonly events: EventRecorder
+  readonly openEdge: () => Promise<EdgeProcess>
+  readonly edgePorts: PortClaimant
   /** VXLAN, unless there is another. */
   readonly backend?: OverlayBackend | undefined
   readonly nodePorts?: PortRange
@@ -82,8 +83,7 @@ export class Network implements Startable {
   #proxy: Proxy | undefined
   #zone: FollowedZone | undefined
   #healthPorts: HealthPorts | undefined
-  #edge: EdgeSupervisor | undefined
-  #traffic: Promise<NodeTraffic> | undefined
+  #edge: EdgeProcess | undefined
   #entrances: Entrances | undefined
   readonly #endings: (() => void)[] = []
   readonly #proxyWaiters: (() => void)[] = []
@@ -121,20 +121,11 @@ export class Network implements Startable {
     this.#overlay.start(ipv6 ? ['IPv4', 'IPv6'] : ['IPv4'])
   }
 
-  /** The requests to Ingresses and Gateways at this machine. */
-  traffic(): Promise<NodeTraffic> {
-    this.#traffic ??= import('../ingress/proxy/traffic/node-traffic.ts').then(({ NodeTraffic }) => new NodeTraffic(this.#deps, dirname(this.#options.ipamDirectory)))
-    return this.#traffic
-  }
-
   /** The process loads while the rules are made. */
   async #startEdge(): Promise<void> {
-    const { nodeName, domain, dnsAddress, ipamDirectory } = this.#options
-    const directories = { directory: edgeDirectory, dataDirectory: resolve(dirname(ipamDirectory)) }
-    const program = await edgeProgram({ ...directories, nodeName, domain, dnsAddress, dnsPort: 53 })
+    const edge = await this.#deps.openEdge()
     if (this.#stopped) return
-    const onTraffic: SupervisorDeps['onTraffic'] = (report) => void this.traffic().then(({ history }) => history.add(report))
-    this.#edge = new EdgeSupervisor({ ...this.#deps, onTraffic }, edgeDirectory, program)
+    this.#edge = edge
     this.#edge.start()
   }
 
@@ -170,7 +161,7 @@ export class Network implements Startable {
     const peerPorts = new PeerPorts({
       ...this.#deps,
       listeningPorts,
-      socketsAt: (ports) => socketsAt(ports, currentPid(edgeDirectory)),
+      socketsAt: (ports) => socketsAt(ports, this.#edge?.pid),
       file: new PortFile(resolve(dirname(this.#options.ipamDirectory), 'port-users.json'), this.#deps.logger),
       isGuest: !this.#options.entrances,
     }, this.#options.nodeName)
@@ -189,18 +180,16 @@ export class Network implements Startable {
     // After the proxy: the kernel has the settings of conntrack once a rule asks for connections.
     this.#endings.push(keepKernel(this.#deps, { dnsAddress, networks }))
     const edge = required(this.#edge, 'the supervisor of the edge process')
-    this.#endings.push(
-      zone.follow((news) => edge.tell({ kind: 'zone', news })),
-      edge.tellEach(() => ({ kind: 'zone', news: zone.whole() })),
-    )
+    this.#endings.push(edge.serveZone(zone))
     if (!this.#options.entrances) {
       // It may have been trusted before.
-      this.#endings.push(edge.tellEach(() => ({ kind: 'ingress', order: { kind: 'unwanted' } })))
+      this.#endings.push(edge.closeEntrances())
       return
     }
     const { Entrances } = await import('./entrances.ts')
+    const routing = await edge.loadRouting()
     if (this.#stopped) return
-    this.#entrances = new Entrances({ ...this.#deps, proxy: edge.ingress }, this.#options.nodeName, outside, families.map(({ family }) => family))
+    this.#entrances = new Entrances(this.#deps, routing(), this.#options.nodeName, outside, families.map(({ family }) => family))
     await this.#entrances.start()
   }
 

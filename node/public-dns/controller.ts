@@ -1,16 +1,16 @@
 // The controller of public DNS: it follows nodes, hosts and pending certificate orders, and is the only writer of the
 // provider's zones. node/works loads it once the cluster has DNS settings.
 import { servingLevel } from '../../protocol/base/levels.ts'
-import { readRecord } from '../acme/model/records.ts'
 import type { Clock } from '../base/clock.ts'
 import type { WorkResult } from '../base/work-queue.ts'
 import { ifNotFound } from '../client/errors.ts'
-import { GatewayObjects } from '../client/gateway-objects.ts'
+import { GatewayObjects } from '../ingress/client/gateway-objects.ts'
 import { together } from '../client/informer.ts'
 import { keyOf } from '../client/object-cache.ts'
 import { configMaps, ingressClasses, ingresses, nodes, secrets } from '../client/resource-types.ts'
 import { type Controller, type ControllerDeps, type KeySink, settled } from '../controllers/controller.ts'
 import { deleteObject } from '../controllers/writing.ts'
+import type { ConfigMap } from '../objects/generated/core-v1.ts'
 import { wantsTheSame } from '../objects/services/ingress-class.ts'
 import { AddressLookups, declarationOf } from './declared-addresses.ts'
 import { planHosts, type ServedHost, servedHosts } from './host-plan.ts'
@@ -28,7 +28,13 @@ import type { Zone } from './types.ts'
 import { isSameText } from './zone-sync.ts'
 
 /** What the controller is made of. */
-export type DnsDeps = Pick<ControllerDeps, 'client' | 'informers' | 'clock' | 'events' | 'featureLevel' | 'ranges'>
+export interface DnsDeps extends Pick<
+  ControllerDeps,
+  'client' | 'informers' | 'clock' | 'events' | 'featureLevel' | 'ranges'
+> {
+  /** The DNS-01 challenges that a ConfigMap asks to have published. */
+  readonly challengesIn: (configMap: ConfigMap) => readonly Challenge[]
+}
 
 /** Opens a zone at the provider that the settings name. */
 export function openZone(name: string, settings: DnsSettings, clock: Clock, signal: AbortSignal): Zone {
@@ -178,7 +184,7 @@ export class DnsController implements Controller {
 
   /** Two orders for one name may share a challenge. */
   #wantedChallenges(): readonly Challenge[] {
-    const all = this.#configMaps.cache.list().flatMap((configMap) => readRecord(configMap)?.order?.challenges ?? [])
+    const all = this.#configMaps.cache.list().flatMap(this.#deps.challengesIn)
     return [...new Map(all.map((challenge) => [challenge.value, challenge])).values()]
   }
 

@@ -30,9 +30,9 @@ import { devicesNotBound } from './devices/errors.ts'
 import { DevicesOnDemand } from './devices/on-demand.ts'
 import type { DeviceAttempt } from './devices/types.ts'
 import { volumesNotBound } from './errors.ts'
+import type { SchedulerFeatures } from './features.ts'
 import { bindingsInFlightMost, podsPerTurn, progressEveryMs, turnMostMs } from './limits.ts'
 import { attemptSeconds, decisionSeconds, pendingPods, scheduleAttempts, schedulingSeconds } from './metrics.ts'
-import { placeVolumes } from './placing/placer.ts'
 import { plugins } from './plugins/registry.ts'
 import { ineligible, planPreemption, type Preemption, preemptionReason } from './preemption.ts'
 import { marksOf } from './projects/marks.ts'
@@ -60,6 +60,7 @@ export interface SchedulerDeps {
   readonly random: Random
   readonly membership: MembershipView
   readonly works: WorksView
+  readonly features: SchedulerFeatures
   /** What other informers of this process hold. */
   readonly objects?: SharedObjects
   /** Freeze every object deeply; for tests. */
@@ -165,7 +166,7 @@ class Scheduler implements Term {
         const claims = claimKeysOf(pod)
         return changed === undefined ? claims.length > 0 : claims.includes(changed)
       })),
-      placeVolumes(shared),
+      ...this.#deps.features.schedulerLoops.map((start) => start(shared)),
       new Returner({ ...shared, events: this.#events, plugins }).start(),
     )
     this.#reportProgress()

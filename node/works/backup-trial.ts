@@ -25,7 +25,7 @@ export interface TrialParts {
 }
 
 const trySnapshot: TrySnapshot = async (...asked) =>
-  (await import('../copies/restic/place-snapshots.ts')).trySnapshot(...asked)
+  (await import('../backup/restic/place-snapshots.ts')).trySnapshot(...asked)
 
 async function run(
   { state, peer, clock }: TrialParts,

@@ -8,7 +8,8 @@ export function dnsLoader(cluster: string): ControllerFactory {
   return (deps) =>
     onDemand(deps, { name: 'public-dns', secret: dnsName }, async (signal) => {
       const { DnsController } = await import('../public-dns/controller.ts')
-      const controller = new DnsController(deps, cluster)
+      const { challengesIn } = await import('../acme/model/records.ts')
+      const controller = new DnsController({ ...deps, challengesIn }, cluster)
       await deps.informers.whenSynced(signal)
       signal.throwIfAborted()
       return controller

@@ -24,6 +24,7 @@ import { aggregationController } from './aggregation-controller.ts'
 import { apiServiceController } from './api-service-controller.ts'
 import { certificateSigner } from './certificate-signer.ts'
 import { dnsLoader } from './dns-loader.ts'
+import { loopFeatures } from './loop-features.ts'
 import { policyStatusController } from './policy-status.ts'
 import { scheduledBackup } from './scheduled-backup.ts'
 import { secretsAnew } from './secrets-anew.ts'
@@ -61,6 +62,7 @@ export async function runWorks(
     api.transport({ name, groups: [mastersGroup] }, () => ({ work, epoch }))
   await run(
     createControllers({
+      features: loopFeatures,
       transport: fenced('system:kube-controller-manager', 'controllers'),
       clock,
       logger,
@@ -98,6 +100,7 @@ export async function runWorks(
   )
   await run(
     createScheduler({
+      features: loopFeatures,
       transport: fenced('system:kube-scheduler', 'scheduler'),
       clock,
       logger,

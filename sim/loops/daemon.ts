@@ -10,6 +10,7 @@ import { createClient } from '../../node/client/client.ts'
 import { controllersWork, createControllers } from '../../node/controllers/manager.ts'
 import type { Node, Pod } from '../../node/objects/generated/core-v1.ts'
 import { createScheduler, schedulerWork } from '../../node/scheduler/scheduler.ts'
+import { loopFeatures } from '../../node/works/loop-features.ts'
 import type { Assignment } from '../../protocol/message/ownership.ts'
 import type { Aboard } from '../aboard.ts'
 import type { SimPeer } from '../peer.ts'
@@ -55,8 +56,8 @@ export class SimDaemon implements Aboard {
     const { world, containers, takeover } = this.#deps
     const shared = { clock: this.#clock, logger: silentLogger, metrics: noMetrics, random: world.random.fork(), membership: this.#membership(), works: this.#worksView() }
     const fenced = (work: string) => (epoch: number): SimTransport => this.#transport({ work, epoch })
-    void createControllers({ ...shared, transport: fenced(controllersWork), rootCa: 'PEM', agreedTimeMs: () => this.#peer.machine.timeMs, takeover: takeover(this.#peer) }).start()
-    void createScheduler({ ...shared, transport: fenced(schedulerWork) }).start()
+    void createControllers({ features: loopFeatures, ...shared, transport: fenced(controllersWork), rootCa: 'PEM', agreedTimeMs: () => this.#peer.machine.timeMs, takeover: takeover(this.#peer) }).start()
+    void createScheduler({ features: loopFeatures, ...shared, transport: fenced(schedulerWork) }).start()
     const { index, id } = this.#peer
     new SimKubelet({
       client: createClient(this.#transport()), clock: this.#clock, containers, machine: index, nodeName: `node-${index}`, life: `${id} ${life}`,

@@ -17,6 +17,7 @@ import type { LabelSelector } from '../../node/objects/generated/meta-v1.ts'
 import { isPodReady } from '../../node/objects/pods/lifecycle.ts'
 import { systemClock } from '../../node/platform/clock.ts'
 import { createScheduler } from '../../node/scheduler/scheduler.ts'
+import { loopFeatures } from '../../node/works/loop-features.ts'
 import { seededRandom } from '../../protocol/base/random.ts'
 import { ApiFixture } from '../support/api/api-fixture.ts'
 import { HandMembership, HandTakeover, HandWorks } from '../support/controllers/control-plane.ts'
@@ -60,7 +61,7 @@ describe('integration / control loops on the real API', function () {
     const shared = {
       transport: () => fixture.controllersTransport(), clock: systemClock(), logger: reportingLogger(silentLogger), metrics: noMetrics, random: seededRandom(1), membership, takeover: new HandTakeover(), works, freeze: true,
     }
-    parts = [createControllers({ ...shared, rootCa: 'PEM', agreedTimeMs: () => Date.now() }), createScheduler(shared)]
+    parts = [createControllers({ features: loopFeatures, ...shared, rootCa: 'PEM', agreedTimeMs: () => Date.now() }), createScheduler({ ...shared, features: loopFeatures })]
     for (const part of parts) await part.start()
   }
 

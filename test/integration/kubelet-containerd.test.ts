@@ -6,6 +6,7 @@ import { request } from 'node:https'
 import { join } from 'node:path'
 import { silentLogger } from '../../node/base/logger.ts'
 import { noMetrics } from '../../node/base/metrics.ts'
+import { copyWithData } from '../../node/copies/api.ts'
 import { createKubelet } from '../../node/kubelet/kubelet.ts'
 import { criRuntime } from '../../node/kubelet/runtime/cri.ts'
 import type { Runtime } from '../../node/kubelet/runtime/types.ts'
@@ -38,6 +39,7 @@ describe('integration / kubelet on containerd', function () {
   const api = new FakeApi()
 
   const make = (): Kubelet => createKubelet({
+    copyWithData,
     lease: new HandLease(), takeover: new HandTakeover(), transport: api, volumeTransport: api, runtime, clock: systemClock(), logger: silentLogger, metrics: noMetrics, random: seededRandom(1),
     endpointsWithdrawn: () => Promise.resolve(), rulesInForce: () => Promise.resolve(), waitEndpointOut: () => Promise.resolve(true), networkReady: () => true,
   }, { ...testOptions(containerd.folder), criEndpoint: containerd.endpoint, rootless: containerd.rootless, cgroupParent: containerd.cgroup, certificates: certificates.server, listenAddress: '127.0.0.1' })

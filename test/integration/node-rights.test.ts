@@ -16,6 +16,7 @@ import {
   secrets,
 } from '../../node/client/resource-types.ts'
 import type { ApiRequest, Transport } from '../../node/client/types.ts'
+import { copyWithData } from '../../node/copies/api.ts'
 import { createKubelet } from '../../node/kubelet/kubelet.ts'
 import type { Kubelet } from '../../node/kubelet/types.ts'
 import { isPodReady } from '../../node/objects/pods/lifecycle.ts'
@@ -61,6 +62,7 @@ describe('integration / a kubelet has what it needs from the rights of a node', 
     runtime.addImage('docker.io/library/busybox:latest')
     kubelet = createKubelet(
       {
+        copyWithData,
         lease: new HandLease(),
         takeover: new HandTakeover(),
         transport: noting(

@@ -2,7 +2,7 @@
 import type { Hunt, Mutant } from './mutant.ts'
 
 const tie = 'node/objects/pods/tie.ts'
-const fencing = 'node/controllers/persistent-volume/fencing/plan.ts'
+const fencing = 'node/copies/fencing/plan.ts'
 const outages: readonly Hunt[] = [{ kind: 'outages', seeds: 200 }]
 
 /** The wrong variants of ties. */
@@ -31,7 +31,7 @@ export const tieMutants: readonly Mutant[] = [
   },
   {
     name: 'a tied Pod that was deleted on an unreachable node counts as stopped',
-    file: 'node/controllers/persistent-volume/loss.ts',
+    file: 'node/copies/replacing/loss.ts',
     find: 'isUnfenced(volume) || users',
     replace: 'users',
     hunts: outages,

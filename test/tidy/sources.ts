@@ -2,7 +2,6 @@
 // It parses no more than it must: a scanner that knows comments, strings and templates.
 import { readdirSync, readFileSync } from 'node:fs'
 import { join, normalize, posix, relative } from 'node:path'
-import { zones } from './imports.ts'
 
 export const root = join(import.meta.dirname, '../..')
 
@@ -76,10 +75,4 @@ export function sources(folders: readonly string[]): readonly Source[] {
       .filter((entry) => entry.isFile() && entry.name.endsWith('.ts'))
       .map((entry) => readSource(relative(root, join(entry.parentPath, entry.name)))),
   )
-}
-
-/** The zone that a path belongs to; the longest matching prefix. */
-export function zoneOf(path: string): string {
-  const found = zones.filter((zone) => path === zone || path.startsWith(`${zone}/`) || path.startsWith(`${zone}.`) || path.startsWith(`${zone}-`)).sort((a, b) => b.length - a.length)[0]
-  return found ?? ''
 }

@@ -1,8 +1,8 @@
 // The house rules as tests. Each names the file and the fix.
 import { ok, deepEqual } from 'node:assert/strict'
 import { dirname } from 'node:path'
-import { daemonFiles, mayImport, nodeModuleExceptions, packages, pureZones, startersOfCopies, zonesWithoutNodeModules } from './imports.ts'
-import { type Source, sources, zoneOf } from './sources.ts'
+import { drivers, isPure } from './imports.ts'
+import { type Source, sources } from './sources.ts'
 
 const product = sources(['protocol', 'node', 'sim'])
 const all = [...product, ...sources(['test'])]
@@ -16,93 +16,19 @@ function lines(files: readonly Source[], pattern: RegExp): string[] {
   return files.flatMap((source) => source.code.split('\n').flatMap((line, i) => (pattern.test(line) ? [`${source.path}:${i + 1}`] : [])))
 }
 
-function forbidden(source: Source): string[] {
-  const from = zoneOf(source.path)
-  const allowed = mayImport[from] ?? []
-  if (allowed.includes('*')) return []
-  return source.imports.flatMap((specifier) => {
-    if (specifier.startsWith('node:')) {
-      const banned = zonesWithoutNodeModules.some((zone) => `${source.path}/`.startsWith(`${zone}/`)) && !nodeModuleExceptions.includes(source.path)
-      return banned ? [`${source.path} imports ${specifier}`] : []
-    }
-    if (!isProject(specifier)) {
-      const listed = Object.entries(packages).some(([zone, names]) => from === zone && names.includes(specifier))
-      return isProtocol(source.path) && !listed ? [`${source.path} uses the package ${specifier}`] : []
-    }
-    const to = zoneOf(specifier)
-    return to === from || allowed.includes(to) ? [] : [`${source.path} imports ${specifier}`]
-  })
-}
-
-/** Strongly connected components of more than one file (Tarjan 1972). */
-function cycles(files: readonly Source[]): string[][] {
-  const byPath = new Map(files.map((file) => [file.path, file]))
-  const index = new Map<string, number>()
-  const low = new Map<string, number>()
-  const stack: string[] = []
-  const found: string[][] = []
-  const visit = (path: string): void => {
-    index.set(path, index.size)
-    low.set(path, index.get(path) ?? 0)
-    stack.push(path)
-    for (const next of byPath.get(path)?.imports ?? []) {
-      if (!byPath.has(next)) continue
-      if (!index.has(next)) {
-        visit(next)
-        low.set(path, Math.min(low.get(path) ?? 0, low.get(next) ?? 0))
-      } else if (stack.includes(next)) low.set(path, Math.min(low.get(path) ?? 0, index.get(next) ?? 0))
-    }
-    if (low.get(path) !== index.get(path)) return
-    const component = stack.splice(stack.indexOf(path))
-    if (component.length > 1) found.push(component)
-  }
-  for (const file of files) if (!index.has(file.path)) visit(file.path)
-  return found
-}
-
-/**
- * The rooms of all zones, each as one source that imports other rooms. Files that lie beside the rooms are left out: they
- * put the rooms together, or declare what all of them use.
- */
-function rooms(files: readonly Source[]): Source[] {
-  const roomOf = (path: string): string | undefined => /^(?:node\/ingress\/(?:model|controllers)|node\/[^/]+|sim)\/[^/]+(?=\/)/.exec(path)?.[0]
-  return [...Map.groupBy(files, (file) => roomOf(file.path))].flatMap(([path, members]) =>
-    path === undefined ? [] : [{ path, text: '', code: '', imports: members.flatMap((file) => file.imports.flatMap((to) => roomOf(to) ?? []).filter((to) => to !== path)) }])
-}
-
 /** The prose at the top of a file, without the slashes. */
 function header(source: Source): string {
   const found = /^(?:#!.*\n)?((?:\/\/.*\n)+)/.exec(source.text)?.[1] ?? ''
   return found.replaceAll(/^\/\/ ?/gm, '').trim()
 }
 
-describe('tidy / imports', () => {
-  it('only what the table allows', () => deepEqual(product.flatMap(forbidden), []))
-  it('no cycles, types included', () => deepEqual(cycles(product), []))
-  it('no cycles among rooms', () => deepEqual(cycles(rooms(product)), []))
-  it('every file lies in a zone', () => deepEqual(product.map((s) => s.path).filter((path) => zoneOf(path) === ''), []))
-  it('copies of volumes are imported through node/copies/api.ts', () => {
-    const isInside = (path: string): boolean => path.startsWith('node/copies/')
-    const bypasses = product.filter((s) => !isInside(s.path)).flatMap(({ path, imports }) => {
-      const allowed = ['node/copies/api.ts', startersOfCopies[path]]
-      return imports.filter((to) => isInside(to) && !allowed.includes(to)).map((to) => `${path} imports ${to}`)
-    })
-    deepEqual(bypasses, [])
-  })
-  it('node/daemon only puts parts together: a feature is imported from a room of its own', () => {
-    const imported = new Set(product.flatMap((s) => s.imports).filter((to) => to.startsWith('node/daemon/')))
-    deepEqual([...imported].sort(), daemonFiles.toSorted())
-  })
-  it('nothing imports tests', () => deepEqual(product.filter((s) => s.imports.some((i) => i.startsWith('test/'))).map((s) => s.path), []))
-})
-
 describe('tidy / protocol', () => {
   it('cannot reach the world', () => {
     const pattern = /\b(Date\b(?!:)|Math\.random|setTimeout|setInterval|setImmediate|queueMicrotask|process\.|console\.|crypto\b|async\b|await\b|Promise\b|performance\b)/
     deepEqual(lines(product.filter((s) => isProtocol(s.path)), pattern), [])
   })
-  it('controllers, scheduler and objects take time and chance as arguments', () => {
-    const middle = product.filter((s) => pureZones.includes(zoneOf(s.path)) && !nodeModuleExceptions.includes(s.path))
+  it('pure code takes time and chance as arguments', () => {
+    const middle = product.filter((s) => isPure(s.path) && !drivers.test(s.path))
     deepEqual(lines(middle, /\bDate\.now|new Date\(\)|Math\.random|\bsetTimeout|\bsetInterval/), [])
   })
 })

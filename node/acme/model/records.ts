@@ -123,3 +123,7 @@ export function hostCertificates(configMaps: readonly ConfigMap[], nowMs: number
 /** A problem as people read it: with the time of the next try, if it has one. */
 export const problemText = ({ message, retryAt }: Problem): string =>
   retryAt === undefined ? message : `${message} The next try is at ${retryAt}.`
+
+/** The DNS-01 challenges of the pending order in a record; none for any other ConfigMap. */
+export const challengesIn = (configMap: ConfigMap): readonly Challenge[] =>
+  readRecord(configMap)?.order?.challenges ?? []

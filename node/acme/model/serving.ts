@@ -1,35 +1,11 @@
 // What ACME adds to the table of a proxy: the challenges that it answers, and the certificates that no Ingress names.
 // Pure.
+import type { AcmeServing, AcmeWorld, DefaultCertificate } from '../../ingress/model/acme.ts'
 import type { Secret } from '../../objects/generated/core-v1.ts'
 import { accountKeyName, accountName, acmeNamespace, thumbprintKey } from './account.ts'
-import type { Challenges } from './challenges.ts'
 import { hostsIn } from './own-secrets.ts'
 import { textIn } from './secret-data.ts'
-import { type AcmeWorld, hasOwnSecrets, wantedCertificates } from './wanted.ts'
-
-/** A certificate in a Secret whose name Shoal has chosen. */
-export interface DefaultCertificate {
-  readonly hosts: readonly string[]
-  /** `namespace/name` of the oldest Ingress with its host. */
-  readonly ingress: string
-  /** The Secret's name, in the same namespace. */
-  readonly secret: string
-  /** PEM. */
-  readonly certificate: string
-  readonly key: string
-}
-
-/** See the head of this file. */
-export interface AcmeServing {
-  /** Undefined if the cluster has no account. */
-  readonly challenges: Challenges | undefined
-  /** To be shown as if their Ingresses named them. They outlast the account. */
-  readonly certificates: readonly DefaultCertificate[]
-  /** The hosts that have a certificate of Shoal's, in whichever Secret: HTTP can be redirected to HTTPS for them. */
-  readonly secured: ReadonlySet<string>
-  /** The hosts that Shoal orders for and has no certificate for yet: these must not be redirected. */
-  readonly pending: ReadonlySet<string>
-}
+import { hasOwnSecrets, wantedCertificates } from './wanted.ts'
 
 type Pair = Pick<DefaultCertificate, 'certificate' | 'key'>
 

@@ -1,9 +1,9 @@
 // Which hosts get a certificate by ACME, and into which Secret. The peer that orders and the proxies that answer its
 // challenges decide here, from the same objects, so that they agree. Pure.
+import type { AcmeWorld } from '../../ingress/model/acme.ts'
 import { type ListenerView, terminatesTls, viewListeners } from '../../ingress/model/gateway/listeners.ts'
 import type { ObjectMeta } from '../../objects/generated/meta-v1.ts'
 import type { Ingress } from '../../objects/generated/networking-v1.ts'
-import type { HostWorld } from '../../ingress/model/hosts/all-claims.ts'
 import { type HostClaims, isSharedWith } from '../../ingress/model/hosts/claims.ts'
 import { dnsSubdomain } from '../../objects/names.ts'
 import { isOwnIngress } from '../../objects/services/ingress-class.ts'
@@ -16,11 +16,6 @@ import { defaultSecretName, isOwnSecret } from './own-secrets.ts'
  * cert-manager's annotations.
  */
 export const acmeAnnotation = 'shoal.dev/acme'
-
-/** What decides who gets certificates. */
-export interface AcmeWorld extends Omit<HostWorld, 'httpRoutes' | 'otherRoutes'> {
-  readonly claims: HostClaims
-}
 
 /** An object that wants a certificate. */
 export interface Wisher {

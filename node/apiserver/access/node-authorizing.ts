@@ -14,15 +14,9 @@ import type { ResourceSlice } from '../../objects/generated/resource-v1.ts'
 import type { VolumeAttachment } from '../../objects/generated/storage-v1.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
-import {
-  assignmentOf,
-  copiesNamespace,
-  isToBeFilled,
-  keyOfRepository,
-  keyOfSecret,
-  sourcesOf,
-} from '../../copies/api.ts'
-import { homeOf } from '../../objects/volumes/matching.ts'
+
+/** A node's request for one Secret. */
+export type SecretRequest = Pick<Asked, 'node' | 'namespace' | 'name'>
 
 /** The objects that decide what concerns a node, as this peer has them now. */
 export interface NodeView {
@@ -31,6 +25,8 @@ export interface NodeView {
   find(group: string, resource: string, namespace: string, name: string): JsonObject | undefined
   /** All PersistentVolumes. */
   volumes(): Iterable<JsonObject>
+  /** Whether a feature needs a Secret on the node, though no Pod there refers to it. */
+  readonly needsSecret: (asked: SecretRequest, view: NodeView) => boolean
   /** Whether the node's machine is a guest of the cluster. */
   isGuest(node: string): boolean
   /** Whether it is a guest that is trusted. */
@@ -143,7 +139,7 @@ const rules: ReadonlyMap<string, Rule> = new Map<string, Rule>([
   [
     '/secrets',
     readable(
-      (asked, view) => refers(asked, view, 'secrets') || isSecretOfVolume(asked, view) || isKeyOfOwnVolume(asked, view),
+      (asked, view) => refers(asked, view, 'secrets') || isSecretOfVolume(asked, view) || view.needsSecret(asked, view),
     ),
   ],
   ['/configmaps', readable((asked, view) => refers(asked, view, 'configMaps'))],
@@ -325,21 +321,4 @@ function isSecretOfVolume(asked: Asked, view: NodeView): boolean {
       )
     }),
   )
-}
-
-/** Whether the Secret opens the copies of one of the node's volumes. A node that only holds copies never gets it. */
-function isKeyOfOwnVolume({ node, namespace, name }: Asked, view: NodeView): boolean {
-  const key = keyOfSecret(name)
-  if (namespace !== copiesNamespace || key === undefined) return false
-  return [...view.volumes()]
-    .map((volume) => JSON.stringify(volume))
-    .filter((text) => text.includes(key))
-    .some((text) => {
-      const volume: PersistentVolume = JSON.parse(text)
-      const sources = isToBeFilled(volume) ? sourcesOf(volume) : []
-      return (
-        homeOf(volume) === node &&
-        (assignmentOf(volume)?.key === key || sources.some(({ repository }) => keyOfRepository(repository) === key))
-      )
-    })
 }

@@ -18,7 +18,6 @@ import { forbidden, notFound } from '../status.ts'
 import { findFresh } from './find-fresh.ts'
 import { audienceRefusal } from './token-audiences.ts'
 import type { AdmissionPlugin, AdmissionRequest, AdmissionWorld } from './types.ts'
-import { isGuestsToWrite } from './volumes/guest-volumes.ts'
 
 /** Why a node may not write this; undefined if it may. */
 type Answer = string | undefined
@@ -195,7 +194,7 @@ function isOwnLabel(label: string): boolean {
 }
 
 function judgeVolume({ operation, subresource, object, old = {} }: AdmissionRequest, node: string, world: AdmissionWorld): Answer {
-  const isAllowed = !world.isGuest(node) || (operation === 'update' && subresource === '' && isGuestsToWrite(object, old))
+  const isAllowed = !world.isGuest(node) || (operation === 'update' && subresource === '' && world.features.mayGuestWriteVolume(object, old))
   return isAllowed ? undefined : `node "${node}" can only take the finalizer ${folderFinalizer} away from volumes that are being deleted, and say how far it is with copies`
 }
 

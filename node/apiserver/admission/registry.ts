@@ -5,8 +5,6 @@ import { defaultIngressClass } from './default-ingress-class.ts'
 import { defaultTolerations } from './default-tolerations.ts'
 import { deviceClaims } from './device-claims.ts'
 import { certificateRequests } from './certificate-requests.ts'
-import { siteOptionChecks } from './site-options.ts'
-import { ingressWarnings } from './ingress-warnings.ts'
 import { limitRanger } from './limit-ranger.ts'
 import { admissionGroup } from './matching.ts'
 import { mountableSecrets } from './mountable-secrets.ts'
@@ -28,8 +26,6 @@ import { serviceRanges } from './service-ranges.ts'
 import { claimResize, claimWarnings, defaultStorageClass } from './storage-class.ts'
 import { teamSettings } from './team-settings.ts'
 import type { AdmissionPlugin, AdmissionRequest, AdmissionWorld } from './types.ts'
-import { copySettings } from './volumes/copy-settings.ts'
-import { replaceRequests } from './volumes/replace-requests.ts'
 
 /** They see an object a second time if a webhook or a policy has changed it. */
 const plugins: readonly AdmissionPlugin[] = [
@@ -42,7 +38,7 @@ const guards: readonly AdmissionPlugin[] = [limitRanger, nodeRestriction, oneDef
 
 /** Those that only judge, and see the object as it would be stored. */
 const judges: readonly AdmissionPlugin[] = [
-  teamSettings, mountableSecrets, podSecurity, podResize, runtimeOverhead, laterValues, siteOptionChecks, ingressWarnings, claimWarnings, serviceRanges, deviceClaims, copySettings, replaceRequests,
+  teamSettings, mountableSecrets, podSecurity, podResize, runtimeOverhead, laterValues, claimWarnings, serviceRanges, deviceClaims,
 ]
 
 /** Whether the cluster has any such configuration that may be for the request. What asks them is loaded with the first. */
@@ -101,7 +97,7 @@ async function guarded(request: AdmissionRequest, world: AdmissionWorld): Promis
 
 /** Asks those that only judge about an object that is prepared and valid. Throws a Status when one refuses. */
 export async function judge(request: AdmissionRequest, world: AdmissionWorld): Promise<void> {
-  for (const one of judges) if (one.handles(request)) await one.admit(request, world)
+  for (const one of [...judges, ...world.features.judges]) if (one.handles(request)) await one.admit(request, world)
   await askOthers(request, world)
 }
 

@@ -33,7 +33,16 @@ export interface AdmissionRequest {
   readonly warn: (text: string) => void
 }
 
+/** What features add to admission. */
+export interface AdmissionFeatures {
+  /** They see the object as it would be stored, after the built-in plug-ins and before policies and webhooks. */
+  readonly judges: readonly AdmissionPlugin[]
+  /** Whether a guest may make this change to a PersistentVolume on its node. */
+  readonly mayGuestWriteVolume: (volume: JsonObject, old: JsonObject) => boolean
+}
+
 export interface AdmissionWorld {
+  readonly features: AdmissionFeatures
   readonly options: AdmissionOptions
   readonly rbac: RbacSource
   readonly ranges: ObjectRanges

@@ -15,6 +15,7 @@ import { type Authenticator, type Bearer, sessionUserOf } from '../team/authenti
 import { say, send, sendJson, unsigned } from './answers.ts'
 import { type Coming, SignInCodes } from './codes.ts'
 import { PageFiles } from './files.ts'
+import type { RollbackDeps } from './rollback.ts'
 import { isOwnPage, sessionAuthorization, sessionCookie, sessionToken } from './session.ts'
 
 export interface DeskDeps {
@@ -25,6 +26,7 @@ export interface DeskDeps {
   readonly readableNamespaces: (user: User) => ReadableNamespaces
   /** Serves a request to the API as if it had come over the network. */
   readonly serveApi: (exchange: Exchange) => Promise<void>
+  readonly loadRollback: RollbackDeps['loadRollback']
 }
 
 /** Browsers drop a longer cookie without a word. */

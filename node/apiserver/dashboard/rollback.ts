@@ -5,24 +5,36 @@ import { randomUUID } from 'node:crypto'
 import { AssertionError } from '../../../protocol/base/assert.ts'
 import type { Clock } from '../../base/clock.ts'
 import { ShoalError } from '../../base/errors.ts'
-import { createClient } from '../../client/client.ts'
 import { ApiError } from '../../client/errors.ts'
 import { valueOf } from '../../client/http-answers.ts'
 import type { ApiRequest, Transport } from '../../client/types.ts'
-import { rollBack } from '../../deploy/history/rollback.ts'
-import { servicesUnwell } from '../../deploy/rollout/errors.ts'
-import { defaultTimeoutMs } from '../../deploy/rollout/limits.ts'
-import { patientTransport } from '../../deploy/rollout/patient-transport.ts'
 import { dnsLabel } from '../../objects/names.ts'
 import { BodyTooLarge, type Exchange } from '../exchange.ts'
 import type { Bearer } from '../team/authenticator.ts'
 import { say } from './answers.ts'
 import { sessionAuthorization } from './session.ts'
 
+/** One rollback of a project. */
+export interface RollbackOrder {
+  readonly namespace: string
+  readonly revision: number
+  /** Who holds the project's lock meanwhile. */
+  readonly holder: string
+}
+
+/** The feature that rolls projects back. */
+export interface Rollback {
+  /** How long one may take. */
+  readonly timeoutMs: number
+  /** Rejects with an ApiError or a ShoalError unless the revision runs. */
+  run(order: RollbackOrder, transport: Transport, clock: Clock): Promise<void>
+}
+
 /** What a rollback needs of the API server. */
 export interface RollbackDeps {
   readonly clock: Clock
   readonly serveApi: (exchange: Exchange) => Promise<void>
+  readonly loadRollback: () => Promise<Rollback>
 }
 
 /** Users for whom this peer runs a rollback. Each gets one at a time. */
@@ -89,23 +101,14 @@ export async function answerRollback(
   const { clock } = deps
   if (typeof namespace !== 'string' || dnsLabel(namespace).length > 0 || typeof revision !== 'number')
     return say(exchange, 400, 'A rollback needs a namespace and the number of a revision.')
-  if (expiresMs - clock.wallMs() < defaultTimeoutMs)
+  const rollback = await deps.loadRollback()
+  if (expiresMs - clock.wallMs() < rollback.timeoutMs)
     return say(exchange, 409, 'Your session could end before the rollback does. Sign in again first.')
   if (busyUsers.has(user.name)) return say(exchange, 409, 'Your previous rollback is still running.')
-  // The page shows the progress by watching the objects.
-  const silent = (): void => undefined
-  const rollout = {
-    client: createClient(patientTransport(transportOf(deps, exchange), clock, silent)),
-    clock,
-    say: silent,
-    explain: () => Promise.resolve(),
-    holder: `${user.name} in the dashboard (${randomUUID().slice(0, 8)})`,
-    signal: new AbortController().signal,
-  }
+  const holder = `${user.name} in the dashboard (${randomUUID().slice(0, 8)})`
   busyUsers.add(user.name)
   try {
-    const { unwell } = await rollBack(namespace, rollout, { revision })
-    if (unwell.length > 0) throw servicesUnwell.make({ services: unwell })
+    await rollback.run({ namespace, revision, holder }, transportOf(deps, exchange), clock)
     return say(exchange, 200, `${namespace} runs revision ${revision}.`)
   } catch (error) {
     if (error instanceof ApiError) return say(exchange, error.code, error.message)

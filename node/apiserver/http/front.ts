@@ -12,7 +12,7 @@ import type { Auditing } from '../audit/auditing.ts'
 import type { Auditor } from '../audit/auditor.ts'
 import type { Arrival, AuditTrail } from '../audit/trail.ts'
 import type { Answer, Body, Call, Staleness, WatchFrame } from '../call.ts'
-import { DashboardDesk, isDashboard } from '../dashboard/desk.ts'
+import { DashboardDesk, type DeskDeps, isDashboard } from '../dashboard/desk.ts'
 import { refuseProxied, sessionAuthorization } from '../dashboard/session.ts'
 import type { FlowControl } from '../flow/flow-control.ts'
 import type { Limit, Release, Room } from '../flow/room.ts'
@@ -26,7 +26,6 @@ import type { Forms, Representation } from '../bodies/negotiate.ts'
 import { readIncludeObject, rendered, renderList, renderObject, renderValue } from '../bodies/render.ts'
 import type { Rendered, Renderer } from '../bodies/render.ts'
 import { SharedFrames } from '../bodies/shared-frames.ts'
-import { requestInfo } from '../request-info.ts'
 import type { RequestInfo } from '../request-info.ts'
 import { reviewOf } from '../verbs/reviews.ts'
 import { failure, internalError, NotInOldCopy, tooLarge, unauthorized, WarnedRefusal } from '../status.ts'
@@ -60,6 +59,7 @@ export interface FrontDeps {
   readonly teamPaths: (call: Call) => Promise<Answer> | undefined
   /** Answers for the routes of the control socket. */
   readonly commands: (call: Call, certificate: Exchange['certificate']) => Promise<Answer>
+  readonly loadRollback: DeskDeps['loadRollback']
   readonly storage: Storage
   readonly readableNamespaces: (user: User) => ReadableNamespaces
   readonly renderer: Renderer
@@ -107,7 +107,7 @@ export class Front {
     const startMs = this.#deps.clock.bootMs()
     const [path = '/', search = ''] = splitTarget(sent.target)
     const query = new URLSearchParams(search)
-    const info = requestInfo(sent.method, path, query)
+    const info = this.#deps.handler.requestInfo(sent.method, path, query)
     const exchange = withDeprecation(tellsAge(path, info) ? withQuorumWarning(sent, this.#deps.storage) : sent, info)
     const auditor = isDashboard(path) ? undefined : this.#deps.auditing.auditor()
     const serving = auditor === undefined ? this.#guarded(exchange, { path, query, info, trail: undefined }) : this.#audited(auditor, exchange, { path, query, info })

@@ -21,7 +21,7 @@ import type { Renderer } from '../bodies/render.ts'
 import { answerHeaders, requestHeaders } from '../passed-headers.ts'
 import { raiseConnection } from '../repeating.ts'
 import type { Raised } from '../repeating.ts'
-import { requestInfo, truthy } from '../request-info.ts'
+import { truthy } from '../request-info.ts'
 import type { RequestInfo, ResourceRequest } from '../request-info.ts'
 import { pods } from '../../resources/pod/pod.ts'
 import type { Rest } from '../rest.ts'
@@ -40,7 +40,7 @@ import { sendReading } from './websocket-reading.ts'
 
 export interface UpgradesDeps {
   readonly front: Pick<Front, 'enter' | 'upgraded'>
-  readonly handler: Pick<Handler, 'authorize' | 'handle'>
+  readonly handler: Pick<Handler, 'requestInfo' | 'authorize' | 'handle'>
   readonly aggregation: Pick<Aggregation, 'serviceOf' | 'raise'>
   readonly rest: Rest
   readonly kubelets: KubeletConnections
@@ -72,7 +72,7 @@ export class Upgrades {
     try {
       const url = new URL(request.url ?? '/', 'https://api')
       const method = request.method ?? 'GET'
-      const info = requestInfo(method, url.pathname, url.searchParams)
+      const info = this.#deps.handler.requestInfo(method, url.pathname, url.searchParams)
       const certificate = request.socket instanceof TLSSocket ? clientCertificate(request.socket) : undefined
       const headers = { ...bearerOf(headerList(request.headers['sec-websocket-protocol'])), ...request.headers }
       const sender = { method, target: url.pathname + url.search, headers, certificate, connection: connectionOf(request.socket) }

@@ -19,7 +19,6 @@ import { badRequest, failure, forbidden, internal, invalid } from '../status.ts'
 import { readWriteOptions } from '../verbs/write-options.ts'
 import type { WriteOptions } from '../verbs/write-options.ts'
 import { admitObject } from './admitting.ts'
-import { moveVolumesFirst } from './eviction-volumes.ts'
 import type { Subresource, SubresourceDeps, SubresourceTarget } from './types.ts'
 
 const evictionKind = { group: 'policy', version: 'v1', kind: 'Eviction', definition: 'io.k8s.api.policy.v1.Eviction', others: ['policy/v1beta1'] }
@@ -30,7 +29,7 @@ export const eviction: Subresource = {
   group: '', resource: 'pods', subresource: 'eviction', kind: 'Eviction', exchanged: { group: 'policy', version: 'v1' }, verbs: ['create'], handle: evict,
 }
 
-async function evict({ rest }: SubresourceDeps, call: Call, target: SubresourceTarget): Promise<Answer> {
+async function evict({ rest, beforeEviction }: SubresourceDeps, call: Call, target: SubresourceTarget): Promise<Answer> {
   const { definition, namespace, name } = target
   const written = readWriteOptions(call, 'CreateOptions')
   const { object, warnings } = await readObject(call.body, evictionKind, written.fieldValidation)
@@ -53,7 +52,7 @@ async function evict({ rest }: SubresourceDeps, call: Call, target: SubresourceT
   if (stored !== undefined && pod !== undefined) {
     // Before the budget is asked: a permission that is not used is missing to others.
     checkPreconditions(definition, name, pod, stored, options)
-    if (!options.dryRun && isRunning(pod)) ofVolumes = await moveVolumesFirst(rest, call, pod, written)
+    if (!options.dryRun && isRunning(pod)) ofVolumes = await beforeEviction(rest, call, pod, written)
     if (isWorking(pod)) await askBudget(rest, call, pod, namespace, { ...written, dryRun: options.dryRun })
     if (!options.dryRun) resourceVersion = await markDisrupted(rest, call, target, written, resourceVersion)
   }

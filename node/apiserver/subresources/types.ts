@@ -1,12 +1,18 @@
 // The contract of a subresource that is not simply another view of its object: what discovery says of it and who answers.
 // They are listed in registry.ts; a request to any other goes to the generic handler or is not found.
 import type { Tokens } from '../../identity/tokens.ts'
+import type { JsonObject } from '../../objects/json.ts'
 import type { ResourceDefinition } from '../../resources/types.ts'
 import type { Answer, Call } from '../call.ts'
 import type { KubeletConnections } from '../kubelets/kubelet-connection.ts'
 import type { Rest } from '../rest.ts'
+import type { WriteOptions } from '../verbs/write-options.ts'
+
+/** Runs before a running Pod is evicted. Resolves with warnings for the client, or throws a Status to hold it back. */
+export type BeforeEviction = (rest: Rest, call: Call, pod: JsonObject, options: WriteOptions) => Promise<readonly string[]>
 
 export interface SubresourceDeps {
+  readonly beforeEviction: BeforeEviction
   readonly rest: Rest
   readonly tokens: Tokens
   readonly kubelets: KubeletConnections

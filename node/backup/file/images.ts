@@ -1,7 +1,7 @@
 // What a backup file says about the images that no registry has. Pure.
 import type { ImageContent } from '../../images/model/contents.ts'
-import type { Descriptor } from '../../images/model/documents.ts'
-import { digestOf, isDigest, isUploaded } from '../../images/model/reference.ts'
+import type { Descriptor } from '../../objects/images/documents.ts'
+import { digestOf, isDigest, isUploaded } from '../../objects/images/reference.ts'
 import { isTrue, numberIn, objectIn, objectsIn, stringIn } from '../../objects/access.ts'
 import type { Json } from '../../objects/json.ts'
 import { backupDamaged, backupTooNew } from '../errors.ts'

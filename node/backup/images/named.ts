@@ -1,7 +1,7 @@
 // Collects the images that the objects of a backup name. Pure.
 import { imagesIn, usesImages } from '../../images/model/mentions.ts'
 import { pinnedImagesIn, workloadPrefixes } from '../../images/model/pinned.ts'
-import { isUploaded } from '../../images/model/reference.ts'
+import { isUploaded } from '../../objects/images/reference.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import type { BackupImage } from '../file/images.ts'
 

@@ -1,7 +1,7 @@
 // Brings back the images that restored objects name and the cluster lacks, and reports those that the backup lacks too.
 import { messageOf } from '../../base/errors.ts'
 import type { BlobSource, ClusterImages, ImageContent } from '../../images/model/contents.ts'
-import { isUploaded } from '../../images/model/reference.ts'
+import { isUploaded } from '../../objects/images/reference.ts'
 import { type BackupImage, imageTitle } from '../file/images.ts'
 import type { Backup } from '../file/types.ts'
 import { imagesFolder } from '../places/image-lists.ts'

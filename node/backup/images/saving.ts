@@ -1,7 +1,7 @@
 // Saves the images that no registry has beside a backup. A layer that is there already is not written again.
 import { messageOf } from '../../base/errors.ts'
 import type { ClusterImages } from '../../images/model/contents.ts'
-import type { Descriptor } from '../../images/model/documents.ts'
+import type { Descriptor } from '../../objects/images/documents.ts'
 import type { BackupImage, BackupImages } from '../file/images.ts'
 import { saveImageList } from '../places/image-lists.ts'
 import type { Place } from '../places/types.ts'

@@ -28,7 +28,7 @@ const scripts = {
   daemon: 'node/start.ts',
   'peer-thread': 'node/peer/thread/worker.ts',
   'log-writer': 'node/store/log/log-writer.ts',
-  edge: 'node/network/edge/entry.ts',
+  edge: 'node/edge/entry.ts',
 } as const
 /** `shoal deploy` is a script too: people wait for it many times a day, and as modules it is 200 files. */
 const deployScript = { deploy: 'node/start.ts' } as const

@@ -8,7 +8,7 @@ import { isNamespaced, kindNamed, why } from '../../why/subjects.ts'
 import { listed } from '../../why/words.ts'
 import { badArgument, requestRefused } from '../errors.ts'
 import { causeLines, plainLine } from '../pod-words.ts'
-import { resourceOf } from '../../client/explaining.ts'
+import { resourceOf } from '../../why/reading/explaining.ts'
 import { explained } from './reading.ts'
 
 /** An object, by its kind as kubectl takes it (`Deployment`, `pods`, `svc`). */

@@ -9,7 +9,7 @@ import { kinds } from '../../why/kinds.ts'
 import { listed } from '../../why/words.ts'
 import { ifThere, type World } from '../../why/world.ts'
 import { plainLine } from '../pod-words.ts'
-import { fetchDocument, ifRefused } from '../../client/explaining.ts'
+import { fetchDocument, ifRefused } from '../../why/reading/explaining.ts'
 import { explained } from './reading.ts'
 
 /** None for a user who may not see the peers. */

@@ -1,7 +1,7 @@
 // What `shoal why` reads from the cluster: explanations at the present time, and the namespaces to look through.
 import type { Client } from '../../client/client.ts'
 import { ifOutOfReach } from '../../client/errors.ts'
-import { explainedAt, fetchDocument, fetchItems, ifRefused, resourceOf } from '../../client/explaining.ts'
+import { explainedAt, fetchDocument, fetchItems, ifRefused, resourceOf } from '../../why/reading/explaining.ts'
 import { stringsIn } from '../../objects/access.ts'
 import { kinds } from '../../why/kinds.ts'
 import type { World } from '../../why/world.ts'

@@ -1,26 +1,24 @@
-// Binds claims and volumes, has volumes made and reclaimed, keeps both while they are in use, gives claims other volumes (replacing/), and
+// Binds claims and volumes, has volumes made and reclaimed, keeps both while they are in use, gives claims other volumes (recovery.ts), and
 // tells Pods that wait for a peer with their data. Keys are claims; volumes and Pods with a prefix. See the plans for what is decided.
 import type { WorkResult } from '../../base/work-queue.ts'
 import { referenceTo } from '../../client/event-recorder.ts'
 import { together } from '../../client/informer.ts'
 import { keyOf } from '../../client/object-cache.ts'
 import { persistentVolumeClaims as claimType, persistentVolumes as volumeType, pods as podType } from '../../client/resource-types.ts'
-import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from '../../objects/generated/core-v1.ts'
+import type { Node, PersistentVolume, PersistentVolumeClaim } from '../../objects/generated/core-v1.ts'
 import { isOnInternet } from '../../objects/node-address.ts'
 import { isUnreachable } from '../../objects/pods/tolerations.ts'
 import { volumesDirectory } from '../../objects/volumes/annotations.ts'
 import { claimKeysOf } from '../../objects/volumes/claims.ts'
 import { defaultClassOf } from '../../objects/volumes/classes.ts'
 import { classNameOf, homeOf, isBound } from '../../objects/volumes/matching.ts'
-import { requestOf } from '../../copies/api.ts'
 import { type Controller, type ControllerDeps, type KeySink, settled } from '../controller.ts'
 import { volumeRetellMs } from '../limits.ts'
 import { Telling } from '../telling.ts'
 import { actOnClaim, actOnVolume } from './act.ts'
 import { type StorageInformers, storageInformers } from './informers.ts'
-import { beginsEmpty, waitingMessage } from './loss.ts'
 import { planClaim } from './plan.ts'
-import { Replacer } from './replacing/replacer.ts'
+import type { RecoveryFactory, VolumeRecovery } from './recovery.ts'
 import type { Tell } from './types.ts'
 import { planVolume } from './volume-plan.ts'
 
@@ -40,8 +38,8 @@ function claimRefOf(volume: PersistentVolume): string {
 const retold = (tell: Tell | undefined): WorkResult => (tell === undefined ? settled : { againAfterMs: volumeRetellMs })
 
 /** The controller of claims and volumes. */
-export function persistentVolumeController(deps: ControllerDeps): Controller {
-  return new PersistentVolumeController(deps)
+export function persistentVolumeController(deps: ControllerDeps, recovery: RecoveryFactory): Controller {
+  return new PersistentVolumeController(deps, recovery)
 }
 
 class PersistentVolumeController implements Controller {
@@ -50,9 +48,9 @@ class PersistentVolumeController implements Controller {
   readonly #informers: StorageInformers
   readonly #events
   readonly #telling: Telling
-  readonly #replacer: Replacer
+  readonly #replacer: VolumeRecovery
 
-  constructor(deps: ControllerDeps) {
+  constructor(deps: ControllerDeps, recovery: RecoveryFactory) {
     this.#deps = deps
     this.#telling = new Telling(deps.clock)
     this.#informers = storageInformers(deps)
@@ -60,7 +58,7 @@ class PersistentVolumeController implements Controller {
     this.#informers.volumes.addIndex(homeIndex, (volume) => [homeOf(volume) ?? ''])
     this.#informers.pods.addIndex(claimIndex, claimKeysOf)
     this.#events = deps.events('persistentvolume-controller')
-    this.#replacer = new Replacer({
+    this.#replacer = recovery({
       ...deps, events: this.#events,
       ...this.#informers,
       meantFor: (key) => this.#informers.volumes.cache.byIndex(claimIndex, key),
@@ -132,6 +130,7 @@ class PersistentVolumeController implements Controller {
     const volumes = this.#informers.volumes.cache
     const classes = this.#informers.classes.cache
     const plan = planClaim({
+      rules: this.#replacer.rules,
       claim,
       named: volumes.get(claim.spec?.volumeName ?? ''),
       meant: volumes.byIndex(claimIndex, key),
@@ -167,24 +166,12 @@ class PersistentVolumeController implements Controller {
   async #waiting(key: string, podKey: string): Promise<WorkResult> {
     const pod = this.#informers.pods.cache.get(podKey)
     if (pod !== undefined) await this.#replacer.pod(pod)
-    const whyNot = (volume: PersistentVolume): string | undefined => this.#replacer.whyNotAutomatic(this.#informers.claims.cache.get(claimRefOf(volume)))
-    const message = pod === undefined ? undefined : waitingMessage(pod, this.#awaitedBy(pod), this.#informers.nodes.cache.list(), whyNot)
+    const message = pod === undefined ? undefined : this.#replacer.whyWaiting(pod)
     const tell: Tell | undefined = message === undefined ? undefined : { type: 'Warning', reason: 'WaitingForPeer', message }
     this.#tell(key, tell, ({ type, reason }) => {
       if (pod !== undefined) this.#events.event(referenceTo(podType, pod), type, reason, tell?.message ?? '')
     }, pod?.metadata.uid)
     return retold(tell)
-  }
-
-  /** The Pod's volumes, without those that are being replaced or are given up by themselves. */
-  #awaitedBy(pod: Pod): readonly PersistentVolume[] {
-    return claimKeysOf(pod).flatMap((key) => {
-      const claim = this.#informers.claims.cache.get(key)
-      const volume = this.#informers.volumes.cache.get(claim?.spec?.volumeName ?? '')
-      if (claim === undefined || volume === undefined || requestOf(claim) !== undefined) return []
-      const isRecreated = beginsEmpty(claim, volume, this.#informers.classes.cache.get(classNameOf(volume)))
-      return isRecreated && this.#replacer.whyNotMovable(claim, volume) === undefined ? [] : [volume]
-    })
   }
 
   /** Tells what was not told lately of this object; of another object of the name (another `uid`) everything anew. */

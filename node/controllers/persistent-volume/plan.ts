@@ -7,14 +7,20 @@ import { sameJson } from '../../objects/pods/fnv.ts'
 import { compareQuantities, quantity } from '../../objects/quantity.ts'
 import { boundByController, claimProtection, storageProvisioner } from '../../objects/volumes/annotations.ts'
 import { lastingClaimKeysOf } from '../../objects/volumes/claims.ts'
-import { isOwnVolume, ownProvisioner } from '../../objects/volumes/classes.ts'
+import { isOwnVolume } from '../../objects/volumes/classes.ts'
 import { attributesClassOf, bestVolume, classNameOf, isBound, isDelayed, isMeantFor, mismatch, selectedNodeOf } from '../../objects/volumes/matching.ts'
-import { awaitedBy, inPlaceOf, restoredName, restoringFrom } from '../../copies/api.ts'
-import { planLoss } from './loss.ts'
 import { planProvisioning } from './provisioning.ts'
 import { type ClaimPlan, type Tell, warn } from './types.ts'
 
+/** Plans that take precedence over ordinary binding. Each returns undefined for a claim that it leaves alone. */
+export interface ClaimRules {
+  /** For a claim that names no volume. */
+  readonly unbound: (view: ClaimView) => ClaimPlan | undefined
+  readonly bound: (view: ClaimView, volume: PersistentVolume) => ClaimPlan | undefined
+}
+
 export interface ClaimView {
+  readonly rules: ClaimRules
   readonly claim: PersistentVolumeClaim
   /** The volume that the claim names, and those that name the claim. */
   readonly named: PersistentVolume | undefined
@@ -31,7 +37,8 @@ export interface ClaimView {
   readonly users: readonly Pod[]
 }
 
-const inform = (reason: string, message: string): Tell => ({ type: 'Normal', reason, message })
+/** An event of the type Normal. */
+export const inform = (reason: string, message: string): Tell => ({ type: 'Normal', reason, message })
 const isScheduled = (pod: Pod): boolean => (pod.spec?.nodeName ?? '') !== ''
 
 /** The next write, and what is told. */
@@ -60,7 +67,7 @@ function planEnd({ claim, users }: ClaimView): ClaimPlan {
 }
 
 /** The step that makes the status say this, unless it does. */
-function withStatus(claim: PersistentVolumeClaim, status: PersistentVolumeClaimStatus, tell?: Tell): ClaimPlan {
+export function withStatus(claim: PersistentVolumeClaim, status: PersistentVolumeClaimStatus, tell?: Tell): ClaimPlan {
   const { phase, accessModes, capacity } = claim.status ?? {}
   const isSame = phase === status.phase && sameJson(accessModes ?? [], status.accessModes ?? []) && sameJson(capacity ?? {}, status.capacity ?? {})
   return isSame ? { tell } : { step: { kind: 'status', status }, tell }
@@ -73,7 +80,7 @@ function planBound(view: ClaimView): ClaimPlan {
   const reference = named.spec?.claimRef
   if (reference === undefined) return { step: { kind: 'take', volume: named, chosen: true } }
   if (reference.uid !== claim.metadata.uid) return lost('ClaimMisbound', 'Two claims are bound to the same volume, this one is bound incorrectly')
-  const loss = planLoss(view, named)
+  const loss = view.rules.bound(view, named)
   if (loss !== undefined) return loss
   const storage = claim.spec?.resources?.requests?.['storage'] ?? '0'
   const isLarger = (than: { readonly [name: string]: string } | undefined): boolean => compareQuantities(quantity(storage), quantity(than?.['storage'] ?? '0')) > 0
@@ -111,15 +118,15 @@ function planNamed({ claim, named }: ClaimView): ClaimPlan {
 }
 
 /** First the volume names the claim with its uid, then the claim the volume. */
-function bindTo(claim: PersistentVolumeClaim, volume: PersistentVolume, chosen: boolean): ClaimPlan {
+export function bindTo(claim: PersistentVolumeClaim, volume: PersistentVolume, chosen: boolean): ClaimPlan {
   const isTaken = volume.spec?.claimRef?.uid === claim.metadata.uid
   return { step: isTaken ? { kind: 'bind', volume, chosen } : { kind: 'take', volume, chosen: volume.spec?.claimRef === undefined } }
 }
 
 function planUnbound(view: ClaimView): ClaimPlan {
   const { claim, storageClass, defaultClass, meant, free, users } = view
-  const awaited = awaitedBy(claim)
-  if (awaited !== undefined) return planRestored(view, awaited)
+  const ruled = view.rules.unbound(view)
+  if (ruled !== undefined) return ruled
   const isWaiting = isDelayed(storageClass) && selectedNodeOf(claim) === undefined
   const volume = bestVolume(claim, [...meant, ...free], { onlyMeant: isDelayed(storageClass) })
   if (volume !== undefined) return bindTo(claim, volume, true)
@@ -143,25 +150,8 @@ function planUnbound(view: ClaimView): ClaimPlan {
   }
 }
 
-/** A claim from a backup takes no volume but the one that is filled with its data. One that no Pod had is given a Node by the restore. */
-function planRestored(view: ClaimView, awaited: string): ClaimPlan {
-  const { claim, meant, storageClass, users } = view
-  const named = (name: string): PersistentVolume | undefined => meant.find(({ metadata }) => metadata.name === name)
-  const pending = (tell: Tell): ClaimPlan => withStatus(claim, { phase: 'Pending' }, tell)
-  const made = named(restoredName(awaited))
-  if (made !== undefined) return bindTo(claim, made, true)
-  const placeholder = named(awaited)
-  const missing = `waiting for the PersistentVolume ${awaited}, which names its data in the backup; without the annotation ${restoringFrom} it begins empty`
-  if (placeholder === undefined) return pending(inform('WaitForRestore', missing))
-  if (storageClass === undefined) return pending(warn('ProvisioningFailed', `storageclass.storage.k8s.io "${classNameOf(claim)}" not found`))
-  if (isDelayed(storageClass) && selectedNodeOf(claim) === undefined) return pending(waiting(users))
-  const next = planProvisioning(view, storageClass, restoredName(awaited))
-  if (next.kind === 'volume') return { step: { kind: 'provision', volume: inPlaceOf(placeholder, next.volume) } }
-  if (next.kind === 'elsewhere') return { step: { kind: 'unselect' }, tell: warn('ProvisioningFailed', next.reason) }
-  return pending(warn('ProvisioningFailed', 'reason' in next ? next.reason : `its data comes from a backup only into a class of ${ownProvisioner}`))
-}
-
-function waiting(users: readonly Pod[]): Tell {
+/** The event for a claim that waits for its first Pod. */
+export function waiting(users: readonly Pod[]): Tell {
   const [pod] = users.filter((one) => !isScheduled(one))
   if (pod === undefined) return inform('WaitForFirstConsumer', 'waiting for first consumer to be created before binding')
   return inform('WaitForPodScheduled', `waiting for pod ${pod.metadata.name} to be scheduled`)

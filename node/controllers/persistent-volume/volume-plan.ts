@@ -2,11 +2,10 @@
 // a time. The folder of a volume that we made is removed by the kubelet of its peer, which then lets go of the volume.
 // Source: Kubernetes concepts, Persistent Volumes (reclaiming, storage object in use protection), with its events.
 import type { Node, PersistentVolume, PersistentVolumeClaim } from '../../objects/generated/core-v1.ts'
-import { boundByController, folderFinalizer, provisionedBy, volumeProtection } from '../../objects/volumes/annotations.ts'
+import { boundByController, claimToRemake, folderFinalizer, provisionedBy, volumeProtection } from '../../objects/volumes/annotations.ts'
 import { isOwnVolume } from '../../objects/volumes/classes.ts'
 import { homeOf } from '../../objects/volumes/matching.ts'
 import { isSetAside } from '../../objects/volumes/set-aside.ts'
-import { claimNotedOn } from './loss.ts'
 import { type VolumePlan, warn } from './types.ts'
 
 export interface VolumeView {
@@ -80,4 +79,11 @@ function planEnd({ volume, nodes }: VolumeView): VolumePlan {
   const isFolderLeft = volume.spec?.persistentVolumeReclaimPolicy !== 'Delete' || !nodes.some((node) => node.metadata.name === home)
   const finalizers = before.filter((one) => !(one === volumeProtection && volume.status?.phase !== 'Bound') && !(one === folderFinalizer && isFolderLeft))
   return finalizers.length === before.length ? {} : { step: { kind: 'finalizers', finalizers } }
+}
+
+/** The claim that is noted on a volume, or undefined. */
+export function claimNotedOn(volume: PersistentVolume): PersistentVolumeClaim | undefined {
+  const text = volume.metadata.annotations?.[claimToRemake]
+  // Only the step `remember` writes it.
+  return text === undefined ? undefined : JSON.parse(text) as PersistentVolumeClaim
 }

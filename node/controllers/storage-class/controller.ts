@@ -3,10 +3,10 @@ import { ifAlreadyExists } from '../../client/errors.ts'
 import { namespaces as namespaceType, storageClasses as classType } from '../../client/resource-types.ts'
 import { type Controller, type ControllerDeps, settled } from '../controller.ts'
 import { levelLookMs } from '../limits.ts'
-import { markedNamespace, planStorageClass } from './plan.ts'
+import { type FeatureClass, markedNamespace, planStorageClass } from './plan.ts'
 
 /** The controller of the cluster's own storage classes. Its key is the namespace that carries the marks. */
-export function storageClassController(deps: ControllerDeps): Controller {
+export function storageClassController(deps: ControllerDeps, further: readonly FeatureClass[]): Controller {
   const namespaces = deps.informers.of(namespaceType)
   const classes = deps.informers.of(classType)
   return {
@@ -16,7 +16,7 @@ export function storageClassController(deps: ControllerDeps): Controller {
     }),
     reconcile: async (key) => {
       const namespace = namespaces.cache.get(key)
-      const plan = planStorageClass(namespace, classes.cache.list(), deps.featureLevel?.())
+      const plan = planStorageClass(namespace, classes.cache.list(), further, deps.featureLevel?.())
       if (plan.kind === 'nothing') return settled
       if (plan.kind === 'later') return deps.featureLevel === undefined ? settled : { againAfterMs: levelLookMs }
       await deps.client.resource(classType).create(plan.storageClass).then((made) => classes.assume(made), ifAlreadyExists(undefined))

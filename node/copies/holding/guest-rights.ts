@@ -3,8 +3,9 @@
 // Pure.
 import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
 import { quantity, quantityUnits } from '../../objects/quantity.ts'
+import { isToBeFilled } from '../../objects/volumes/replacement.ts'
 import { assignmentOf, receiversOf } from '../model/assignment.ts'
-import { isToBeFilled, sourcesOf } from '../model/copies.ts'
+import { sourcesOf } from '../model/copies.ts'
 import { keyOfRepository } from '../model/names.ts'
 import { homeOf } from '../../objects/volumes/matching.ts'
 import { guestExtraBytes, guestSizeFactor } from '../limits.ts'

@@ -27,6 +27,8 @@ export interface HoldersDeps {
   readonly isFullPeer: (node: string) => boolean
   /** Where a request to a machine's kubelet goes, and by which certificates. */
   readonly address: (node: string) => RequestOptions | undefined
+  /** The repositories in a folder or bucket of backups, given its address and the fields of its Secret. */
+  readonly openPlace: (to: string, fields: ReturnType<typeof fieldsOf>) => Promise<RepositoryFiles>
   /** As in `FolderFiles`. */
   readonly makeRoom: () => Promise<boolean>
 }
@@ -91,11 +93,7 @@ export class Holders {
     // A folder may be on one machine only.
     const { peer = this.#deps.self } = fields
     if (peer !== this.#deps.self) return this.#through(peer, holder, signal)
-    const [{ openPlace }, { placeFiles }] = await Promise.all([
-      import('../../backup/places/place.ts'),
-      import('../repository/place-files.ts'),
-    ])
-    return placeFiles(await openPlace(fields['to'], fields))
+    return this.#deps.openPlace(fields['to'], fields)
   }
 
   #anyFullPeer(): string {

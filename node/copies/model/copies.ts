@@ -1,17 +1,12 @@
 // The copies from which a volume can come back, and how a new volume says "fill me from this one". Pure.
 import { objectsIn, stringIn } from '../../objects/access.ts'
 import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
-import { copiedAt } from '../../objects/volumes/snapshots.ts'
+import { fillAnnotation } from '../../objects/volumes/replacement.ts'
 import { assignmentOf } from './assignment.ts'
 import { isRepositoryName, keyOfRepository, placeSecretOf } from './names.ts'
 import { type CopyFailure, recordOf, type Repository, type Snapshot, snapshotIn } from './record.ts'
 import { type CopyRequest, tagOf } from './requests.ts'
 import { storedIn, storedText, unlessEmpty } from './stored.ts'
-
-/**
- * On a new PersistentVolume: the copies that it is filled from. Its peer then writes `copiedAt`; no Pod gets it before.
- */
-export const fillAnnotation = 'shoal.dev/fill-from'
 
 /** One instant of a volume on one holder. */
 export interface Copy extends Snapshot {
@@ -41,10 +36,6 @@ export function sourcesOf(volume: PersistentVolume): readonly Copy[] {
   )
   return copies.filter(({ repository }) => isRepositoryName(repository))
 }
-
-/** Whether the volume still waits to be filled from a copy. */
-export const isToBeFilled = ({ metadata: { annotations } }: PersistentVolume): boolean =>
-  annotations?.[fillAnnotation] !== undefined && annotations[copiedAt] === undefined
 
 /** The repositories of a volume's record that its key opens. A guest may write others there, and gets nothing by it. */
 export function repositoriesOf(volume: PersistentVolume): readonly Repository[] {

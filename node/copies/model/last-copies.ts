@@ -2,8 +2,9 @@
 import type { Node, PersistentVolume } from '../../objects/generated/core-v1.ts'
 import { isUnreachable } from '../../objects/pods/tolerations.ts'
 import { homeOf } from '../../objects/volumes/matching.ts'
+import { isToBeFilled } from '../../objects/volumes/replacement.ts'
 import { isSetAside } from '../../objects/volumes/set-aside.ts'
-import { copiesOf, type Copy, isToBeFilled } from './copies.ts'
+import { copiesOf, type Copy } from './copies.ts'
 import { placeSecretOf } from './names.ts'
 
 function nameOf(volume: PersistentVolume): string {

@@ -1,6 +1,7 @@
 // What people say about the copies of a volume: as parameters or annotations of its StorageClass, or as annotations of
 // its claim, under the same names everywhere. The claim has the last word, then the class's annotations, which unlike
 // its parameters can be changed. Pure.
+import { copiesLevel } from '../../../protocol/base/levels.ts'
 import { durationMs, inSingleUnit } from '../../base/durations.ts'
 import { listIn } from '../../objects/access.ts'
 import type { PersistentVolumeClaim } from '../../objects/generated/core-v1.ts'
@@ -161,4 +162,12 @@ export function isOn(setting: string, claim: PersistentVolumeClaim, storageClass
     saidIn([storageClass?.parameters, storageClass?.metadata.annotations, claim.metadata.annotations], setting) ===
     'true'
   )
+}
+
+/** The StorageClass with copies, which every cluster gets once. */
+export const copiedClass = {
+  name: copiedStorageClass,
+  parameters: { [copiesSetting]: '2' },
+  mark: 'shoal.dev/copied-made',
+  level: copiesLevel,
 }

@@ -2,7 +2,7 @@
 // made by: when, where and by which builder it was made would give the same content another digest. Pure.
 import { objectIn, stringIn } from '../../objects/access.ts'
 import { isObject } from '../../objects/encoding.ts'
-import { type Descriptor, fingerprintAnnotation, mediaTypes } from '../../images/model/documents.ts'
+import { type Descriptor, fingerprintAnnotation, mediaTypes } from '../../objects/images/documents.ts'
 import type { Json, JsonObject } from '../../objects/json.ts'
 import { measureText } from '../../platform/digests.ts'
 

@@ -9,7 +9,7 @@ import { retryWaitMs } from '../../base/back-off.ts'
 import { messageOf } from '../../base/errors.ts'
 import { ApiError, unreachableServers } from '../../client/errors.ts'
 import type { ApiRequest } from '../../client/types.ts'
-import { layerPieceBytes } from '../../images/model/limits.ts'
+import { layerPieceBytes } from '../../objects/images/limits.ts'
 import {
   imagesPath,
   type MissingLayer,

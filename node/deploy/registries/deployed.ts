@@ -1,6 +1,6 @@
 // Reads which images a project runs, and compares its services with what a deployment would make of them.
 import { posix } from 'node:path'
-import { completeImageName, repositoryOf } from '../../images/model/names.ts'
+import { completeImageName, repositoryOf } from '../../objects/images/names.ts'
 import { isEqual, valueIn } from '../../objects/access.ts'
 import type { Pod } from '../../objects/generated/core-v1.ts'
 import type { Json } from '../../objects/json.ts'

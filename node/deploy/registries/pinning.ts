@@ -3,7 +3,7 @@
 import { Slots } from '../../base/slots.ts'
 import { pods } from '../../client/resource-types.ts'
 import type { ImageConfig } from '../../images/model/config.ts'
-import { repositoryOf } from '../../images/model/names.ts'
+import { repositoryOf } from '../../objects/images/names.ts'
 import type { Pod } from '../../objects/generated/core-v1.ts'
 import type { Project, Service } from '../compose/types.ts'
 import { convert } from '../convert/convert.ts'

@@ -1,6 +1,6 @@
 // Asks the cluster which folders of machines and NFS servers the other projects write, and which hosts they serve.
 import { ifOutOfReach } from '../../client/errors.ts'
-import { findHostConflict } from '../../client/host-conflicts.ts'
+import { findHostConflict } from '../../why/reading/host-conflicts.ts'
 import { pods } from '../../client/resource-types.ts'
 import type { Pod } from '../../objects/generated/core-v1.ts'
 import { folderOf, mountsOf, pinnedMachine } from '../convert/live.ts'

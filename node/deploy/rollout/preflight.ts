@@ -2,7 +2,7 @@
 // the images. A user who may not read the nodes gets the scheduler's answer through a trial Pod.
 import { ifOutOfReach } from '../../client/errors.ts'
 import * as types from '../../client/resource-types.ts'
-import { uploadHost } from '../../images/model/reference.ts'
+import { uploadHost } from '../../objects/images/reference.ts'
 import type { Container, Pod } from '../../objects/generated/core-v1.ts'
 import { isPodReady } from '../../objects/pods/lifecycle.ts'
 import type { ListedCluster } from '../../scheduler/placing/forecast.ts'

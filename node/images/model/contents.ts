@@ -1,5 +1,5 @@
 // How backups read and add the images that no registry has: the uploaded and the loaded ones.
-import type { Descriptor } from './documents.ts'
+import type { Descriptor } from '../../objects/images/documents.ts'
 
 /** All that an image consists of. */
 export type ImageContent = {

@@ -1,6 +1,6 @@
 // Finds the names of images in the stored text of objects. Pure.
-import { completeImageName } from './names.ts'
-import { uploadedPattern } from './reference.ts'
+import { completeImageName } from '../../objects/images/names.ts'
+import { uploadedPattern } from '../../objects/images/reference.ts'
 
 const onlyTelling = ['/registry/core/nodes/', '/registry/core/events/']
 

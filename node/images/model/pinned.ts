@@ -3,8 +3,8 @@ import type { Deployment } from '../../objects/generated/apps-v1.ts'
 import type { CronJob } from '../../objects/generated/batch-v1.ts'
 import type { Pod } from '../../objects/generated/core-v1.ts'
 import { isOfProject } from '../../objects/pods/projects.ts'
-import { completeImageName, digestName } from './names.ts'
-import { isUploaded } from './reference.ts'
+import { completeImageName, digestName } from '../../objects/images/names.ts'
+import { isUploaded } from '../../objects/images/reference.ts'
 
 /** An image, and a Pod such as its workload makes. */
 export interface PinnedImage {

@@ -6,9 +6,7 @@
 //   PUT  images/DIGEST?offset=N    a piece of a missing layer, compressed by gzip
 //
 // Each request is short and may be repeated, so an upload goes on after a lost connection, and with another peer. Pure.
-
-/** In the terms of RBAC. */
-export const imagesResource = { group: 'shoal.dev', version: 'v1alpha1', resource: 'images' } as const
+import { imagesResource } from '../../objects/images/reference.ts'
 
 /** The name under which the processors are read. */
 export const platformsName = 'platforms'
@@ -22,7 +20,7 @@ export function imagesPath(namespace: string): string {
 /** The answer at `images/platforms`. */
 export type Platforms = { readonly architectures: readonly string[] }
 
-/** An image without its layers; see documents.ts. */
+/** An image without its layers; see node/objects/images/documents.ts. */
 export type Offer = { readonly name: string; readonly documents: readonly string[] }
 
 /** A layer that the cluster lacks, and how much of it has arrived. */

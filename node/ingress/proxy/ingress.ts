@@ -8,13 +8,14 @@ import type { PortRange } from '../../base/cluster-network.ts'
 import type { Logger } from '../../base/logger.ts'
 import type { MembershipView } from '../../base/views.ts'
 import { type EventRecorder, referenceTo } from '../../client/event-recorder.ts'
-import { GatewayObjects } from '../../client/gateway-objects.ts'
+import { GatewayObjects } from '../client/gateway-objects.ts'
 import type { Informers } from '../../client/informers.ts'
 import { Lookups } from '../../client/lookups.ts'
 import { type Change, keyOf, splitKey } from '../../client/object-cache.ts'
-import { endpointSlices, gatewayClasses, gateways, ingressClasses, ingresses, secrets, services } from '../../client/resource-types.ts'
-import { acmeServing } from '../../acme/model/serving.ts'
+import { endpointSlices, ingressClasses, ingresses, secrets, services } from '../../client/resource-types.ts'
 import { ranked } from '../../objects/services/announcer.ts'
+import { gatewayClasses, gateways } from '../client/resource-types.ts'
+import type { AcmeServing, AcmeWorld } from '../model/acme.ts'
 import { ownGateways } from '../model/gateway/listeners.ts'
 import type { Gateway } from '../model/gateway/types.ts'
 import type { Secret, Service } from '../../objects/generated/core-v1.ts'
@@ -43,6 +44,7 @@ export interface IngressDeps {
   readonly clock: Clock
   readonly logger: Logger
   readonly events: EventRecorder
+  readonly acme: (world: AcmeWorld) => AcmeServing
   /** No listener may have one of these. */
   readonly nodePorts?: PortRange
   /** A daemon passes that of its edge process. Without it, one runs in this thread. */
@@ -324,7 +326,7 @@ export class Ingress {
       const wanted = { ...all, ...some }
       const claimsNow = (): HostClaims => hostClaims({ ...wanted, secret: world.secret })
       const claims = some === all ? (this.#claims ??= claimsNow()) : claimsNow()
-      const acme = acmeServing({ ...wanted, secret: world.secret, claims })
+      const acme = this.#deps.acme({ ...wanted, secret: world.secret, claims })
       const table = routeTable({ ...world, claims, acme, ingresses: wanted.ingresses, classes: wanted.ingressClasses })
       const parts = gatewayParts({ ...world, ...wanted, claims })
       const certificates = ownCertificates([...table.certificates, ...acme.certificates, ...parts?.certificates ?? []], claims)

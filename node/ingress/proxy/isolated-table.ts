@@ -1,10 +1,11 @@
 // Builds the route table although some objects make that throw. Such an Ingress or route keeps its hosts and refuses
 // their requests: if it were only left out, a neighbour's wider route would serve what it guards. Pure.
 import { type ExceptionSite, type NamedObject, withoutFailing } from '../../base/exceptions.ts'
+import { laterHostsAnnotation } from '../../objects/services/later-hosts.ts'
 import type { HttpRoute } from '../model/gateway/types.ts'
 import type { Ingress } from '../../objects/generated/networking-v1.ts'
 import type { HostWorld } from '../model/hosts/all-claims.ts'
-import { laterHostsAnnotation, sharedHostsAnnotation } from '../model/hosts/ingress-claims.ts'
+import { sharedHostsAnnotation } from '../model/hosts/ingress-claims.ts'
 import { hostsOf } from '../model/ingress/rules.ts'
 import { classOf } from '../../objects/services/ingress-class.ts'
 

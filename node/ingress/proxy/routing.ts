@@ -1,7 +1,7 @@
 // Which backend answers a request: a pure function of the table, the host and the path. An exact host goes before a wildcard
 // and that before rules for all hosts; an exact path before prefixes, the longest of these first. A prefix is whole elements
 // of the path, and a wildcard is exactly one label. Source: Kubernetes documentation, "Ingress": path types, hostname wildcards.
-import type { Challenges } from '../../acme/model/challenges.ts'
+import type { Challenges } from '../model/challenges.ts'
 import type { TrustedProxies } from '../model/ingress/trusted-proxies.ts'
 import { pathPattern } from './annotated/patterns.ts'
 import type { AddressLists, Policy } from './annotated/policy.ts'

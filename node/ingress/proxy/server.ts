@@ -2,7 +2,7 @@
 // the gate applies the annotations of a route that has some, and the relay has a Service answer.
 import type { Socket } from 'node:net'
 import { Gathering } from '../../base/gathering.ts'
-import { challengeAnswer } from '../../acme/model/challenges.ts'
+import { challengeAnswer } from '../model/challenges.ts'
 import { systemClock } from '../../platform/clock.ts'
 import { ingressPromptBackends } from '../../network/limits.ts'
 import { Listeners } from '../../network/listeners.ts'

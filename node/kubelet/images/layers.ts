@@ -2,7 +2,7 @@
 import { createWriteStream } from 'node:fs'
 import type { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
-import type { Descriptor } from '../../images/model/documents.ts'
+import type { Descriptor } from '../../objects/images/documents.ts'
 import { fileDigest } from '../../platform/digests.ts'
 import { upTo } from '../../platform/disk-room.ts'
 import { peerImageRefused } from '../errors.ts'

@@ -1,12 +1,12 @@
 // What the kubelet reads from the names of images: whether they are valid, who uses them, and their pull policy. Pure.
 import { objectsIn, stringIn } from '../../objects/access.ts'
-import { completeImageName, digestName } from '../../images/model/names.ts'
-import { isUploaded } from '../../images/model/reference.ts'
+import { completeImageName, digestName } from '../../objects/images/names.ts'
+import { isUploaded } from '../../objects/images/reference.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
 import type { Node, Pod } from '../../objects/generated/core-v1.ts'
 import type { RuntimeImage } from '../runtime/types.ts'
 
-export { completeImageName, repositoryOf, withoutTag } from '../../images/model/names.ts'
+export { completeImageName, repositoryOf, withoutTag } from '../../objects/images/names.ts'
 
 /** Whether a container of the Pod runs this image, whose name is complete, or a volume is made of it. */
 export function namesImage(pod: JsonOf<Pod>, image: string): boolean {

@@ -1,7 +1,7 @@
 // What the images of this machine have to do with those of others: the ones that no registry has are loaded by hand or
 // uploaded, and machines give them to each other.
 import type { Readable } from 'node:stream'
-import type { DescribedImage, Descriptor } from '../../images/model/documents.ts'
+import type { DescribedImage, Descriptor } from '../../objects/images/documents.ts'
 
 /** An image that no registry has, and this machine holds. One that was loaded by hand has only its name. */
 export type HeldImage = { readonly name: string; readonly fingerprint?: string; readonly layers?: readonly string[] }

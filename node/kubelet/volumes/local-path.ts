@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path'
 import { required } from '../../../protocol/base/assert.ts'
 import type { Node, PersistentVolume, Pod } from '../../objects/generated/core-v1.ts'
 import { isOwnVolume } from '../../objects/volumes/classes.ts'
-import { copyWithData, replacedBy, whyClosed } from '../../copies/api.ts'
+import { replacedBy, whyClosed } from '../../objects/volumes/replacement.ts'
 import { copyOf, isToBeCopied } from '../../objects/volumes/snapshots.ts'
 import { syncFolder } from '../../platform/files/sync.ts'
 import { failedTo, volumeFailed } from '../errors.ts'
@@ -14,14 +14,14 @@ import { makeVolumeFolder } from './instant/subvolumes.ts'
 import { hasFolder, takeBack } from './kept/notes.ts'
 import { isFolderLost, recordFolder, recordMount, whyUnmounted } from './kept/presence.ts'
 import { isMountPoint } from './mount-table.ts'
-import type { VolumeKind, VolumeKindDeps } from './types.ts'
+import type { CopyWithData, VolumeKind, VolumeKindDeps } from './types.ts'
 
 /** The folder of a volume that Shoal made. Its name is the volume's: a DNS name, and so never a path. */
 export const ownFolder = (volumesDirectory: string, volume: PersistentVolume): string =>
   join(volumesDirectory, volume.metadata.name ?? '')
 
 /** Makes the kind of volumes that Shoal provides. */
-export function localPathKind({ folders, contents, recorder, node }: VolumeKindDeps): VolumeKind {
+export function localPathKind({ folders, contents, recorder, node, copyWithData }: VolumeKindDeps): VolumeKind {
   const ownership = new GroupOwnership(recorder)
   return {
     isReadOnly: false,
@@ -40,7 +40,7 @@ export function localPathKind({ folders, contents, recorder, node }: VolumeKindD
       const failed = failedTo(volume.name, 'make its folder')
       const refusal =
         whyClosedTo(pod, own) ??
-        (await whyLost(own, folders.volumesDirectory, node?.()).catch(failed)) ??
+        (await whyLost(own, folders.volumesDirectory, node?.(), copyWithData).catch(failed)) ??
         (await takeBack(folders.volumesDirectory, own).catch(failed))
       if (refusal !== undefined) throw volumeFailed.make({ volume: volume.name, reason: refusal })
       await makeFolder(folder).catch(failed)
@@ -66,6 +66,7 @@ async function whyLost(
   volume: PersistentVolume,
   directory: string,
   node: Node | undefined,
+  copyWithData: CopyWithData,
 ): Promise<string | undefined> {
   const { name = '' } = volume.metadata
   if (await hasFolder(directory, name)) return whyUnmounted(directory, ownFolder(directory, volume))

@@ -50,6 +50,7 @@ export interface VolumeKindDeps {
   readonly recorder?: EventRecorder | undefined
   readonly folders: VolumeFolders
   readonly contents: Pick<VolumeContents, 'isReplacing'>
+  readonly copyWithData: CopyWithData
   /** This peer's Node, as far as it is known. */
   readonly node?: () => Node | undefined
   /** The Pod's folder on disk. */
@@ -89,3 +90,6 @@ export interface VolumeKind {
    */
   tearDown(podUid: string): Promise<void>
 }
+
+/** A copy which shows that the volume had data, so that a missing folder is a loss and must not be created anew. */
+export type CopyWithData = (volume: PersistentVolume) => { readonly at: string } | undefined

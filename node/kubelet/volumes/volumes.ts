@@ -29,9 +29,10 @@ import { refusedKind } from './refused-kinds.ts'
 import { makeVolumeKinds } from './registry.ts'
 import { mountSubPath } from './sub-path.ts'
 import type { TokenKeeper } from './tokens.ts'
-import type { PodVolume, VolumeContext, VolumeFolders, VolumeKind } from './types.ts'
+import type { CopyWithData, PodVolume, VolumeContext, VolumeFolders, VolumeKind } from './types.ts'
 
 export interface VolumeDeps {
+  readonly copyWithData: CopyWithData
   readonly tokens: TokenKeeper
   readonly transport: Transport
   readonly clock: Pick<Clock, 'bootMs' | 'wallMs'>

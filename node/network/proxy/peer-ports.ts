@@ -7,7 +7,7 @@ import type { EventRecorder } from '../../client/event-recorder.ts'
 import { together } from '../../client/informer.ts'
 import type { Informers } from '../../client/informers.ts'
 import { keyOf } from '../../client/object-cache.ts'
-import { gatewayClasses, gateways, ingressClasses, ingresses, nodes } from '../../client/resource-types.ts'
+import { nodes } from '../../client/resource-types.ts'
 import { plainAddress } from '../../objects/address-ranges.ts'
 import type { ContainerPort, ObjectReference, Pod, Service } from '../../objects/generated/core-v1.ts'
 import { isOnPeers } from '../../objects/services/on-peers.ts'
@@ -15,11 +15,11 @@ import { portOpened, portTaken } from '../../objects/services/taken-ports.ts'
 import type { socketsAt } from '../../platform/kernel/listening-ports.ts'
 import { peerPortKey, protocolOf } from './model.ts'
 import {
-  claimsOfEntrances,
   claimsOfPod,
   claimsOfService,
   hostPortUser,
   type PortClaim,
+  type PortClaimant,
   socketUser,
   webPorts,
 } from './port-claims.ts'
@@ -90,6 +90,7 @@ export interface PeerPortsDeps {
   readonly clock: Clock
   readonly informers: Informers
   readonly events: EventRecorder
+  readonly edgePorts: PortClaimant
   readonly listeningPorts: () => Promise<ReadonlySet<string>>
   /** Details of these ports; `isOfProcess` means the edge process. Without it, a program has them on all addresses. */
   readonly socketsAt?: (ports: ReadonlySet<string>) => ReturnType<typeof socketsAt>
@@ -121,10 +122,7 @@ export class PeerPorts {
     this.#deps = deps
     this.#self = self
     // Asked for now, so that the proxy's first rules wait for their first lists.
-    this.#entrances =
-      deps.isGuest === true
-        ? []
-        : [informers.of(ingresses), informers.of(ingressClasses), informers.of(gateways), informers.of(gatewayClasses)]
+    this.#entrances = deps.isGuest === true ? [] : deps.edgePorts.followed(informers)
   }
 
   /** Whether any Service or Pod asks, or has lately. While none does, nothing is looked at. */
@@ -200,11 +198,10 @@ export class PeerPorts {
   }
 
   async #socketClaims(ports: ReadonlySet<string>): Promise<readonly PortClaim[]> {
-    const { informers, isGuest } = this.#deps
+    const { informers, isGuest, edgePorts } = this.#deps
     const known = this.#sockets?.ports.isSupersetOf(ports) === true ? this.#sockets : undefined
     this.#sockets = known ?? { ports, users: await this.#listeners(ports) }
-    const entrances =
-      isGuest === true ? [] : isolated({ loop: 'service proxy' }, () => claimsOfEntrances(informers), [])
+    const entrances = isGuest === true ? [] : isolated({ loop: 'service proxy' }, () => edgePorts.claims(informers), [])
     // A daemon that starts has its rules before its kubelet listens.
     const kubelet = informers.of(nodes).cache.get(this.#self)?.status?.daemonEndpoints?.kubeletEndpoint?.Port
     const own = kubelet === undefined ? [] : [socketUser(peerPortKey(kubelet, 'tcp'), program)]

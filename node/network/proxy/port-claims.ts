@@ -1,16 +1,13 @@
-// Which objects want which ports of a node: Pods, Services on the peers, Ingresses and Gateways. Pure.
+// Which objects want which ports of a node: Pods, Services on the peers, and those of features. Pure.
 import { referenceTo } from '../../client/event-recorder.ts'
 import type { Informers } from '../../client/informers.ts'
 import { keyOf } from '../../client/object-cache.ts'
-import { gatewayClasses, gateways, ingressClasses, ingresses, pods, services } from '../../client/resource-types.ts'
-import { ownGateways } from '../../ingress/model/gateway/listeners.ts'
+import { pods, services } from '../../client/resource-types.ts'
 import { plainAddress } from '../../objects/address-ranges.ts'
 import type { ContainerPort, ObjectReference, Pod, Service } from '../../objects/generated/core-v1.ts'
 import { isPodTerminal } from '../../objects/pods/lifecycle.ts'
-import { isOwnIngress } from '../../objects/services/ingress-class.ts'
-import { ingressesTold } from '../limits.ts'
 import { peerPortKey, protocolOf } from './model.ts'
-import { gatewayUser, type PortUser } from './port-order.ts'
+import type { PortUser } from './port-order.ts'
 
 /** A user, with the object that gets an event if it is refused. */
 export interface PortClaim extends PortUser {
@@ -49,20 +46,9 @@ export function claimsOfService(service: Service): readonly PortClaim[] {
   }))
 }
 
-/** By their objects, since a daemon that starts has its rules before Ingresses and Gateways listen. */
-export function claimsOfEntrances(informers: Informers): readonly PortClaim[] {
-  const classes = informers.of(ingressClasses).cache.list()
-  const allIngresses = informers.of(ingresses).cache.list()
-  const ofIngresses = allIngresses
-    .filter((ingress) => isOwnIngress(ingress, classes))
-    .slice(-ingressesTold)
-    .flatMap((one) => webPorts.map((port) => ({ ...socketUser(port, 'Ingress'), object: referenceTo(ingresses, one) })))
-  const all = { classes: informers.of(gatewayClasses).cache.list(), gateways: informers.of(gateways).cache.list() }
-  const ofGateways = ownGateways(all).flatMap((gateway) =>
-    gateway.spec.listeners.map(({ port, protocol }) => ({
-      ...socketUser(peerPortKey(port, protocolOf(protocol)), gatewayUser),
-      object: referenceTo(gateways, gateway),
-    })),
-  )
-  return [...ofIngresses, ...ofGateways]
+/** The ports that a feature opens on every trusted node. */
+export interface PortClaimant {
+  /** The informers that `claims` reads. */
+  readonly followed: (informers: Informers) => readonly { onChange(changed: () => void): () => void }[]
+  readonly claims: (informers: Informers) => readonly PortClaim[]
 }

@@ -3,7 +3,6 @@
 import { has, mapField, objectIn, stringIn, withDefaults } from '../../objects/access.ts'
 import type { TypedLocalObjectReference } from '../../objects/generated/core-v1.ts'
 import type { IngressClass, IngressClassParametersReference } from '../../objects/generated/networking-v1.ts'
-import { proxyMistakes } from '../../ingress/model/ingress/trusted-proxies.ts'
 import { dnsLabel, dnsSubdomain, pathSegment } from '../../objects/names.ts'
 import { ownIngressController } from '../../objects/services/ingress-class.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
@@ -49,9 +48,6 @@ function validate(errors: FieldErrors, object: JsonOf<IngressClass>, old: JsonOf
   if (old !== undefined) errors.immutable('spec.controller', controller, stringIn(old, 'spec', 'controller'))
   validateController(errors, controller)
   if (has(object, 'spec', 'parameters')) validateParameters(errors, objectIn(object, 'spec', 'parameters'))
-  const annotations = objectIn(object, 'metadata', 'annotations')
-  const stated = (key: string): string | undefined => (has(annotations, key) ? stringIn(annotations, key) : undefined)
-  for (const [key, why] of proxyMistakes(stringIn(object, 'metadata', 'name'), stated)) errors.invalid(`metadata.annotations[${key}]`, stated(key) ?? '', why)
 }
 
 function warnings(object: JsonOf<IngressClass>): readonly string[] {

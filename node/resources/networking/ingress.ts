@@ -2,11 +2,11 @@
 // answers requests is the proxy of every peer's network. Source: Kubernetes API reference, Ingress v1; messages as recorded.
 import { has, listIn, numberIn, objectIn, objectsIn, stringIn, stringsIn, withFields } from '../../objects/access.ts'
 import type { HTTPIngressPath, Ingress, IngressBackend, IngressRule, IngressServiceBackend } from '../../objects/generated/networking-v1.ts'
+import { laterHostsAnnotation, readLaterHosts } from '../../objects/services/later-hosts.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
 import { dnsLabel, dnsSubdomain, portName, portNumber, wildcardSubdomain } from '../../objects/names.ts'
 import { timestamp } from '../../base/clock.ts'
 import { metadataOf } from '../../objects/encoding.ts'
-import { laterHostsAnnotation, readLaterHosts } from '../../ingress/model/hosts/ingress-claims.ts'
 import { classAnnotation } from '../../objects/services/ingress-class.ts'
 import { lenientAddress, validateIp } from '../address-checks.ts'
 import { age, name, orNone } from '../cells.ts'

@@ -4,7 +4,7 @@ import { has, mapField, objectIn, stringIn, stringsIn, withDefaults, withFields,
 import { dnsLabel, dnsSubdomain, qualifiedName } from '../../objects/names.ts'
 import { compareQuantities, quantity } from '../../objects/quantity.ts'
 import { claimProtection } from '../../objects/volumes/annotations.ts'
-import { previousVolume, replaceVolume } from '../../copies/api.ts'
+import { previousVolume, replaceVolume } from '../../objects/volumes/replacement.ts'
 import { age, name } from '../cells.ts'
 import { checkUnlessEmpty, requireFields } from '../field-checks.ts'
 import { defineKind, isDeleting } from '../kind.ts'

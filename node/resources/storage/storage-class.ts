@@ -3,7 +3,6 @@
 import { isTrue, listIn, objectIn, objectsIn, stringIn, stringsIn, withDefaults } from '../../objects/access.ts'
 import { qualifiedName } from '../../objects/names.ts'
 import { isDefaultClass, ownProvisioner } from '../../objects/volumes/classes.ts'
-import { copiesSetting, settingNames } from '../../copies/api.ts'
 import { age, name } from '../cells.ts'
 import { labelDeprecation } from '../deprecated-labels.ts'
 import { checkWord, repetitions } from '../field-checks.ts'
@@ -61,8 +60,6 @@ function warnings(object: JsonOf<StorageClass>): readonly string[] {
   if (provisioner.startsWith('kubernetes.io/') && provisioner !== noProvisioner) texts.push(unsupported(`provisioner ${provisioner}`, 'name the CSI driver that has taken its place'))
   if (provisioner !== ownProvisioner) return texts
   if (listIn(object, 'mountOptions').length > 0) texts.push(noEffect('mountOptions', `a volume of ${ownProvisioner} is a folder, which is not mounted`))
-  const isOther = (parameter: string): boolean => !settingNames.includes(parameter)
-  if (Object.keys(objectIn(object, 'parameters')).some(isOther)) texts.push(noEffect('parameters', `${ownProvisioner} has none but those of copies, such as ${copiesSetting}`))
   return texts
 }
 

@@ -3,7 +3,7 @@
 import type { PersistentVolume, PersistentVolumeClaim, Pod } from '../../objects/generated/core-v1.ts'
 import { claimKeysOf, claimsOf } from '../../objects/volumes/claims.ts'
 import { classNameOf, isBound, isDelayed, reaches } from '../../objects/volumes/matching.ts'
-import { whyClosed } from '../../copies/api.ts'
+import { whyClosed } from '../../objects/volumes/replacement.ts'
 import { isFromOwnSnapshot } from '../../objects/volumes/snapshots.ts'
 import { type NodeState, perNode, type Plugin, reject, type Verdict } from '../types.ts'
 import { assignVolumes, hasStorage, type VolumeState } from '../volumes.ts'

@@ -19,6 +19,7 @@ import { isPodReady } from '../../../node/objects/pods/lifecycle.ts'
 import { systemClock } from '../../../node/platform/clock.ts'
 import { afterLongTurn } from '../../../node/platform/turn.ts'
 import { createScheduler } from '../../../node/scheduler/scheduler.ts'
+import { loopFeatures } from '../../../node/works/loop-features.ts'
 import { encodeTransaction } from '../../../protocol/message/codec.ts'
 import type { Entry } from '../../../protocol/message/entry.ts'
 import type { RowEvent } from '../../../protocol/state/rows.ts'
@@ -174,12 +175,13 @@ export class LargeCluster {
     }
     this.#works = [
       createControllers({
+        features: loopFeatures,
         ...deps,
         afterLongTurn,
         rootCa: this.api.authority.certificate,
         agreedTimeMs: () => clock.wallMs(),
       }),
-      createScheduler(deps),
+      createScheduler({ ...deps, features: loopFeatures }),
     ]
     for (const part of this.#works) await part.start()
   }

@@ -5,6 +5,7 @@ import { noMetrics } from '../../../node/base/metrics.ts'
 import { createControllers } from '../../../node/controllers/manager.ts'
 import { systemClock } from '../../../node/platform/clock.ts'
 import { createScheduler } from '../../../node/scheduler/scheduler.ts'
+import { loopFeatures } from '../../../node/works/loop-features.ts'
 import { seededRandom } from '../../../protocol/base/random.ts'
 import { ApiFixture } from '../../support/api/api-fixture.ts'
 import { HandMembership, HandTakeover, HandWorks } from '../../support/controllers/control-plane.ts'
@@ -27,13 +28,14 @@ export async function startShoalSide(): Promise<Side> {
   }
   const loops = [
     createControllers({
+      features: loopFeatures,
       ...shared,
       transport: as('system:kube-controller-manager'),
       takeover: new HandTakeover(),
       agreedTimeMs: () => Date.now(),
       rootCa: fixture.authority.certificate,
     }),
-    createScheduler({ ...shared, transport: as('system:kube-scheduler') }),
+    createScheduler({ features: loopFeatures, ...shared, transport: as('system:kube-scheduler') }),
   ]
   for (const loop of loops) await loop.start()
   const side = new Side(fixture.transport(), async () => {

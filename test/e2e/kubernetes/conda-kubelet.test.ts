@@ -8,6 +8,7 @@ import { join } from 'node:path'
 import { silentLogger } from '../../../node/base/logger.ts'
 import { noMetrics } from '../../../node/base/metrics.ts'
 import { buildImage } from '../../../node/cli/machines/images.ts'
+import { copyWithData } from '../../../node/copies/api.ts'
 import { createKubelet } from '../../../node/kubelet/kubelet.ts'
 import { criRuntime } from '../../../node/kubelet/runtime/cri.ts'
 import type { Runtime } from '../../../node/kubelet/runtime/types.ts'
@@ -55,6 +56,7 @@ function stageOn(start: () => Promise<TestContainerd>): {
     const transport = api.transport()
     kubelet = createKubelet(
       {
+        copyWithData,
         transport,
         volumeTransport: transport,
         runtime,

@@ -2,9 +2,10 @@
 // middle of an order, HTTP is sent to HTTPS, and a name that leads elsewhere orders nothing.
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import type { Client } from '../../../node/client/client.ts'
-import { configMaps, gateways, httpRoutes, ingresses } from '../../../node/client/resource-types.ts'
+import { configMaps, ingresses } from '../../../node/client/resource-types.ts'
 import { acmeLabel, acmeNamespace } from '../../../node/acme/model/account.ts'
 import { type CertificateRecord, readRecord } from '../../../node/acme/model/records.ts'
+import { gateways, httpRoutes } from '../../../node/ingress/client/resource-types.ts'
 import { gatewayOf, ingressOf } from '../../node/acme/model/fixtures.ts'
 import { TestCluster } from '../../support/clusters/cluster.ts'
 import { eventually } from '../../support/eventually.ts'

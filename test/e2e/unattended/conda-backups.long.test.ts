@@ -9,7 +9,7 @@ import { marksAt, repositoriesFolder, snapshotsAt } from '../../../node/backup/p
 import { backupPrefix } from '../../../node/backup/places/names.ts'
 import { openPlace } from '../../../node/backup/places/place.ts'
 import type { Place } from '../../../node/backup/places/types.ts'
-import { placeFiles } from '../../../node/copies/repository/place-files.ts'
+import { placeFiles } from '../../../node/backup/restic/place-files.ts'
 import { Restic } from '../../../node/copies/restic/restic.ts'
 import type { PersistentVolume, Secret } from '../../../node/objects/generated/core-v1.ts'
 import { ownCopiesOf } from '../../../node/copies/model/copies.ts'

@@ -24,6 +24,7 @@ export const areas: readonly Area[] = [
       'node/copies/filling/{changes,filler,unpacking}.ts',
       'node/copies/holding/{desk,guest-rights}.ts',
       'node/copies/model/{copies,expiry,last-copies}.ts',
+      'node/objects/volumes/replacement.ts isToBeFilled',
       'node/copies/repository/rest-paths.ts',
       'node/copies/repository/rest-server.ts verified',
       'node/kubelet/volumes/instant/volume-users.ts standsFor usersOf awaitStops',
@@ -58,14 +59,14 @@ export const areas: readonly Area[] = [
   {
     name: 'moves',
     sources: [
-      'node/controllers/persistent-volume/replacing/*.ts',
-      'node/controllers/persistent-volume/{loss,volume-plan}.ts',
+      'node/copies/replacing/{automatic,loss,move,plan,pod-plan,recovery,replacer,steps,volume-plan}.ts',
+      'node/controllers/persistent-volume/volume-plan.ts',
       'node/controllers/persistent-volume/act.ts isClaimThere',
       'node/kubelet/volumes/reclaimer.ts isToReclaim',
     ],
     tests: [
-      'test/node/controllers/persistent-volume/replacing/{automatic,plan,replacer,volume-plan}.test.ts',
-      'test/node/controllers/persistent-volume/{giving-up,loss,volume-plan}.test.ts',
+      'test/node/copies/replacing/{automatic,giving-up,loss,plan,replacer,volume-plan}.test.ts',
+      'test/node/controllers/persistent-volume/volume-plan.test.ts',
       'test/node/kubelet/volumes/reclaimer.test.ts',
     ],
   },
@@ -81,7 +82,7 @@ export const areas: readonly Area[] = [
       'node/backup/images/{blobs,named}.ts',
       'node/backup/state/{earlier,saving-volumes,tidying}.ts',
       'node/backup/volumes/saving.ts',
-      'node/copies/repository/place-files.ts',
+      'node/backup/restic/place-files.ts',
     ],
     tests: [
       'test/node/backup/images/guards.test.ts',
@@ -166,7 +167,8 @@ export const areas: readonly Area[] = [
     sources: [
       'node/identity/{deeds,rbac}.ts',
       'node/apiserver/access/{authorizing,node-authorizing}.ts',
-      'node/apiserver/admission/{node-restriction,rbac-escalation,volumes/guest-volumes,volumes/replace-requests}.ts',
+      'node/apiserver/admission/{node-restriction,rbac-escalation}.ts',
+      'node/copies/admission/{guest-volumes,key-access,replace-requests}.ts',
       'node/apiserver/commands/{gate,routes}.ts',
       'node/apiserver/http/impersonation.ts',
       'node/kubelet/server/{access,reviewed-access}.ts',
@@ -174,7 +176,8 @@ export const areas: readonly Area[] = [
     tests: [
       'test/node/identity/{deeds,rbac,rbac-rules}.test.ts',
       'test/node/apiserver/access/{node-authorizing,node-rights}.test.ts',
-      'test/node/apiserver/admission/{node-restriction,privileges,volumes/guest-volumes}.test.ts',
+      'test/node/apiserver/admission/{node-restriction,privileges}.test.ts',
+      'test/node/copies/admission/guest-volumes.test.ts',
       'test/node/apiserver/commands/clearance.test.ts',
       'test/node/apiserver/http/impersonation-rights.test.ts',
       'test/node/kubelet/server/{access,reviewed-access}.test.ts',
@@ -271,8 +274,8 @@ export const sample: readonly Area[] = [
   },
   {
     name: 'moves',
-    sources: ['node/controllers/persistent-volume/replacing/{automatic,move,plan,recovery,volume-plan}.ts'],
-    tests: ['test/node/controllers/persistent-volume/replacing/{automatic,plan,volume-plan}.test.ts'],
+    sources: ['node/copies/replacing/{automatic,move,plan,recovery,volume-plan}.ts'],
+    tests: ['test/node/copies/replacing/{automatic,plan,volume-plan}.test.ts'],
   },
   {
     name: 'authorization',

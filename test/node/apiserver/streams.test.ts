@@ -11,6 +11,7 @@ import { PassThrough } from 'node:stream'
 import type { Duplex } from 'node:stream'
 import { connect as connectTls } from 'node:tls'
 import { WebSocket, WebSocketServer } from 'ws'
+import { requestInfo } from '../../../node/apiserver/request-info.ts'
 import { administrator, ApiFixture } from '../../support/api/api-fixture.ts'
 import { restOver } from '../../support/api/rest.ts'
 import { SpdyStandIn } from '../../support/api/spdy-stand-in.ts'
@@ -297,6 +298,7 @@ describe('apiserver / streams', function () {
     const upgrades = new Upgrades({
       front: { upgraded: (_sender, _asked, _socket, serve) => serve(administrator), enter: () => () => undefined },
       handler: {
+        requestInfo,
         authorize: () => void client.destroy(),
         handle: () => {
           handled++

@@ -21,7 +21,7 @@ import { mustRun, withContainerd } from '../../../node/containerd/maintenance.ts
 import { reset } from '../../../node/containerd/rebuild.ts'
 import { digestsIn, imagesIn, isLayer, snapshotsIn } from '../../../node/containerd/records.ts'
 import { repairContainerd } from '../../../node/containerd/repair.ts'
-import { mediaTypes } from '../../../node/images/model/documents.ts'
+import { mediaTypes } from '../../../node/objects/images/documents.ts'
 import { ownArchitecture } from '../../../node/kubelet/images/uploaded.ts'
 import { writeImageArchive } from '../../support/images/image-archive.ts'
 

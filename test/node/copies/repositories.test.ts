@@ -4,7 +4,7 @@ import { existsSync, mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { keyField, keySecretName } from '../../../node/copies/model/names.ts'
 import { Repositories } from '../../../node/copies/repositories.ts'
-import { placeFiles } from '../../../node/copies/repository/place-files.ts'
+import { placeFiles } from '../../../node/backup/restic/place-files.ts'
 import { BackupSite } from '../backup/state/backup-site.ts'
 
 describe('copies / repositories', () => {

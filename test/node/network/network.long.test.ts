@@ -12,6 +12,8 @@ const machine = `
 import { createClient } from '${root}/node/client/client.ts'
 import { Informers } from '${root}/node/client/informers.ts'
 import { nodes } from '${root}/node/client/resource-types.ts'
+import { openEdge } from '${root}/node/edge/node-edge.ts'
+import { ingressPorts } from '${root}/node/ingress/port-claims.ts'
 import { Network } from '${root}/node/network/network.ts'
 import { systemClock } from '${root}/node/platform/clock.ts'
 import { createMetrics } from '${root}/node/telemetry/metrics.ts'
@@ -22,8 +24,10 @@ const clock = systemClock()
 const client = createClient(new FakeApi())
 await client.resource(nodes).create({ metadata: { name: 'm1' }, spec: { podCIDR: '10.244.1.0/24' }, status: { addresses: [{ type: 'InternalIP', address: '192.0.2.1' }] } })
 const informers = new Informers({ client, clock, logger })
+const deps = { informers, membership: { members: () => [], onChange: () => () => {} }, clock, logger, metrics: createMetrics(), events: { event: () => {} }, onTraffic: () => {} }
+const settings = { dataDirectory: directory, nodeName: 'm1', domain: 'cluster.local', dnsAddress: '10.96.0.10' }
 const network = new Network(
-  { informers, membership: { members: () => [], onChange: () => () => {} }, clock, logger, metrics: createMetrics(), events: { event: () => {} } },
+  { ...deps, openEdge: () => openEdge(deps, settings), edgePorts: ingressPorts },
   { nodeName: 'm1', address: '192.0.2.1', cniDirectory: directory + '/cni', ipamDirectory: directory + '/ipam', clusterCidr: '10.244.0.0/16', dnsAddress: '10.96.0.10', domain: 'cluster.local', entrances: true },
 )
 informers.start()

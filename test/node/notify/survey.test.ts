@@ -3,7 +3,7 @@ import { deepEqual, doesNotMatch, equal, match, notEqual } from 'node:assert/str
 import { reportMetadata } from '../../../node/backup/model/report.ts'
 import { timestamp } from '../../../node/base/clock.ts'
 import { createClient } from '../../../node/client/client.ts'
-import { resourceOf } from '../../../node/client/explaining.ts'
+import { resourceOf } from '../../../node/why/reading/explaining.ts'
 import { ingresses, leases, secrets } from '../../../node/client/resource-types.ts'
 import { SharedObjects } from '../../../node/client/shared-objects.ts'
 import { validity } from '../../../node/identity/certificates.ts'

@@ -1,5 +1,6 @@
 // What a cluster begins with, and the endpoints of the API's own Service, by the real controller loop on the fake API.
 import { deepEqual, equal, ok } from 'node:assert/strict'
+import { loopFeatures } from '../../../node/works/loop-features.ts'
 import { seededRandom } from '../../../protocol/base/random.ts'
 import { silentLogger } from '../../../node/base/logger.ts'
 import type { Startable } from '../../../node/base/lifecycle.ts'
@@ -18,6 +19,7 @@ describe('works / api service controller', () => {
     api = new FakeApi()
     const { clock } = api
     controllers = createControllers({
+      features: loopFeatures,
       transport: () => api, clock, logger: silentLogger, metrics: noMetrics, random: seededRandom(1), membership: new HandMembership(clock), takeover: new HandTakeover(), works: new HandWorks(), freeze: true,
       rootCa: 'PEM', agreedTimeMs: () => clock.wallMs(), more: [apiServiceController(6443)],
     })

@@ -20,6 +20,7 @@ import type { Logger } from '../../../node/base/logger.ts'
 import type { Transport } from '../../../node/client/types.ts'
 import type { ControlRoutes } from '../../../node/control/control-server.ts'
 import { runCommand } from '../../../node/control/through-api.ts'
+import { apiFeatures } from '../../../node/daemon/api-features.ts'
 import { concealing, revealing } from '../../../node/peer/keys/secrets-at-rest.ts'
 import type { IsMember } from '../../../node/identity/authentication.ts'
 import { createAuthority, createPrivateKeyPem, createTokenKey } from '../../../node/identity/ca.ts'
@@ -87,6 +88,7 @@ export class ApiFixture {
     // As in the daemon: Secrets are ciphertext in the store.
     const dataKey = Buffer.alloc(32, 7)
     this.server = createApiServer({
+      features: apiFeatures,
       store: revealing(this.agreed.store, () => dataKey), agreed: concealing(this.agreed, () => dataKey), resources, clock: systemClock(), random: seededRandom(7), ids: testIds,
       logger, metrics: createMetrics(), kubelets, tokenKeys: () => [key], signToken: (_keyId, input) => Promise.resolve(signToken(key.privateKey, input)), proxyCertificate: () => this.user(frontProxy, []), isMember: (certificate) => this.isMember(certificate), isGuest: (node) => this.guests.has(node),
       release: () => this.release,

@@ -6,11 +6,12 @@ import type { Rest } from '../../../node/apiserver/rest.ts'
 import type { Storage } from '../../../node/apiserver/storage.ts'
 import type { Clock } from '../../../node/base/clock.ts'
 import { newestRelease } from '../../../node/base/releases.ts'
+import { apiFeatures } from '../../../node/daemon/api-features.ts'
 import { resources } from '../../../node/resources/registry.ts'
 import { seededRandom } from '../../../protocol/base/random.ts'
 import { testIds } from './api-fixture.ts'
 
 export function restOver(storage: Storage, clock: Clock): Rest {
   const kinds = new ServedKinds(resources, storage, () => newestRelease)
-  return { storage, kinds, clock, random: seededRandom(1), ids: testIds, rbac: storedRbac({ storage, kinds }), admission: { defaultTolerationSeconds: 300 }, isGuest: () => false, ranges: earlierNetwork, release: () => newestRelease }
+  return { storage, kinds, clock, random: seededRandom(1), ids: testIds, rbac: storedRbac({ storage, kinds }), admissionFeatures: apiFeatures.admission, admission: { defaultTolerationSeconds: 300 }, isGuest: () => false, ranges: earlierNetwork, release: () => newestRelease }
 }

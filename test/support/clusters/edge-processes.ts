@@ -1,5 +1,5 @@
 // Finds the edge processes of a machine of `shoal up`, by their ids on this host.
-import { edgeTitle } from '../../../node/network/edge/files.ts'
+import { edgeTitle } from '../../../node/edge/files.ts'
 import { childrenOf, commandLine } from '../../../node/platform/process-table.ts'
 
 /** All that run below the machine's first process: the current one, and those that drain. */

@@ -11,6 +11,7 @@ import type { Node, Pod } from '../../../node/objects/generated/core-v1.ts'
 import { timestamp } from '../../../node/base/clock.ts'
 import { tieAnnotation, tieOf } from '../../../node/objects/pods/tie.ts'
 import { createScheduler } from '../../../node/scheduler/scheduler.ts'
+import { loopFeatures } from '../../../node/works/loop-features.ts'
 import { seededRandom } from '../../../protocol/base/random.ts'
 import { FakeApi, settle } from '../api/fake-api.ts'
 import { ManualClock } from '../manual-clock.ts'
@@ -131,7 +132,7 @@ export class ControlPlane {
       transport: () => this.api, clock: this.clock, logger: reportingLogger(silentLogger), metrics: noMetrics, random: seededRandom(1),
       membership: this.membership, takeover: this.takeover, works: this.works, refuses: (address: string) => this.signOfLife.then(() => this.refusing.has(address)), freeze: true,
     }
-    this.#parts = [createControllers({ ...shared, featureLevel: () => this.featureLevel, get rootCa() { return authority.certificate }, agreedTimeMs: () => this.clock.wallMs() - this.clockAheadMs }), createScheduler(shared)]
+    this.#parts = [createControllers({ features: loopFeatures, ...shared, featureLevel: () => this.featureLevel, get rootCa() { return authority.certificate }, agreedTimeMs: () => this.clock.wallMs() - this.clockAheadMs }), createScheduler({ ...shared, features: loopFeatures })]
     for (const part of this.#parts) await part.start()
     await this.run()
   }

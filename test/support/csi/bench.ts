@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { silentLogger } from '../../../node/base/logger.ts'
 import { noMetrics } from '../../../node/base/metrics.ts'
 import { createClient } from '../../../node/client/client.ts'
+import { copyWithData } from '../../../node/copies/api.ts'
 import { PluginWatcher } from '../../../node/kubelet/plugins/plugin-watcher.ts'
 import { readPodObjects } from '../../../node/kubelet/objects-reader.ts'
 import { CsiStorage } from '../../../node/kubelet/volumes/csi/storage.ts'
@@ -100,7 +101,7 @@ export class CsiBench {
       { nodeName: 'n1', dataDirectory, knownDirectory: join(this.folder, 'known') },
     )
     this.volumes = new Volumes(
-      { ...deps, metrics: noMetrics, csi: this.storage, recorder: this.storage.deps.recorder },
+      { copyWithData, ...deps, metrics: noMetrics, csi: this.storage, recorder: this.storage.deps.recorder },
       {
         podsDirectory: join(dataDirectory, 'pods'),
         volumesDirectory: join(this.folder, 'claimed'),

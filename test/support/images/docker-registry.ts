@@ -7,7 +7,7 @@ import { copyFileSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { hashSync } from 'bcryptjs'
-import { type Descriptor, mediaTypes } from '../../../node/images/model/documents.ts'
+import { type Descriptor, mediaTypes } from '../../../node/objects/images/documents.ts'
 import { eventually } from '../eventually.ts'
 import { reservePort } from '../network/ports.ts'
 

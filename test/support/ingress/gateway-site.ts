@@ -2,6 +2,7 @@
 // machine.
 import { once } from 'node:events'
 import type { Server } from 'node:net'
+import { acmeServing } from '../../../node/acme/model/serving.ts'
 import { silentLogger } from '../../../node/base/logger.ts'
 import { createClient } from '../../../node/client/client.ts'
 import { Informers } from '../../../node/client/informers.ts'
@@ -48,6 +49,7 @@ export class GatewaySite {
   readonly #listens = Promise.withResolvers<void>()
   readonly #proxy = new Ingress(
     {
+      acme: acmeServing,
       informers: this.#informers,
       clock: systemClock(),
       logger: { ...silentLogger, info: () => this.#listens.resolve() },

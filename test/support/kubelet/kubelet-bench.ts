@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { reportingLogger } from '../../../node/base/exceptions.ts'
 import { silentLogger } from '../../../node/base/logger.ts'
 import { noMetrics } from '../../../node/base/metrics.ts'
+import { copyWithData } from '../../../node/copies/api.ts'
 import { createKubelet } from '../../../node/kubelet/kubelet.ts'
 import { LocalReporter } from '../../../node/kubelet/pod/local-reporter.ts'
 import type { Kubelet, KubeletOptions } from '../../../node/kubelet/types.ts'
@@ -58,6 +59,7 @@ export class KubeletBench {
   make(): Kubelet {
     this.reporter = this.#newReporter()
     return createKubelet({
+      copyWithData,
       localReporter: this.reporter,
       lease: this.lease, takeover: this.takeover, transport: this.api, volumeTransport: this.api, runtime: this.runtime, clock: this.clock, logger: reportingLogger(silentLogger), metrics: this.metrics, random: seededRandom(1),
       endpointsWithdrawn: (addresses) => {

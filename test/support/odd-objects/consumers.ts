@@ -1,4 +1,5 @@
 // Gives what an API holds to the network, the kubelet and `shoal why`. Nothing here touches the kernel or a network.
+import { acmeServing } from '../../../node/acme/model/serving.ts'
 import { reportingLogger } from '../../../node/base/exceptions.ts'
 import { silentLogger } from '../../../node/base/logger.ts'
 import { explained } from '../../../node/cli/why/reading.ts'
@@ -42,7 +43,10 @@ export async function runNetwork(client: Client): Promise<number> {
   const deps = { informers, clock, logger, membership: new HandMembership(clock), events: { event: () => undefined } }
   const orders: IngressOrder[] = []
   const tell = (order: IngressOrder): void => void orders.push(order)
-  const ingress = new Ingress({ ...deps, proxy: { tell, hasEarlierTable: () => false, follow: () => () => {} } }, self)
+  const ingress = new Ingress(
+    { acme: acmeServing, ...deps, proxy: { tell, hasEarlierTable: () => false, follow: () => () => {} } },
+    self,
+  )
   const zone = new FollowedZone(deps, self)
   const addresses = new WantedAddresses(deps, self)
   const surroundings = new Surroundings(deps, self)

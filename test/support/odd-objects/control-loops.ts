@@ -4,6 +4,7 @@ import { silentLogger } from '../../../node/base/logger.ts'
 import { noMetrics } from '../../../node/base/metrics.ts'
 import { createControllers } from '../../../node/controllers/manager.ts'
 import { createScheduler } from '../../../node/scheduler/scheduler.ts'
+import { loopFeatures } from '../../../node/works/loop-features.ts'
 import { seededRandom } from '../../../protocol/base/random.ts'
 import type { ApiFixture } from '../api/api-fixture.ts'
 import { HandMembership, HandTakeover, HandWorks } from '../controllers/control-plane.ts'
@@ -29,8 +30,13 @@ export async function withControlLoops(
     works: new HandWorks(),
     freeze: true,
   }
-  const controllers = createControllers({ ...shared, rootCa: 'PEM', agreedTimeMs: () => clock.wallMs() })
-  const parts = [controllers, createScheduler(shared)]
+  const controllers = createControllers({
+    features: loopFeatures,
+    ...shared,
+    rootCa: 'PEM',
+    agreedTimeMs: () => clock.wallMs(),
+  })
+  const parts = [controllers, createScheduler({ ...shared, features: loopFeatures })]
   const steps = 6
   for (const part of parts) await part.start()
   try {

@@ -21,6 +21,7 @@ import type { Pod, PodStatus } from '../../../node/objects/generated/core-v1.ts'
 import { isPodTerminal } from '../../../node/objects/pods/lifecycle.ts'
 import { controllerOf } from '../../../node/objects/pods/owners.ts'
 import { systemClock } from '../../../node/platform/clock.ts'
+import { loopFeatures } from '../../../node/works/loop-features.ts'
 import { seededRandom } from '../../../protocol/base/random.ts'
 import { ApiFixture } from '../api/api-fixture.ts'
 import { HandMembership, HandTakeover, HandWorks } from '../controllers/control-plane.ts'
@@ -104,6 +105,7 @@ export class DeployBench {
     this.api = api
     this.client = createClient(api.transport())
     this.#controllers = createControllers({
+      features: loopFeatures,
       transport: () => api.controllersTransport(),
       clock: systemClock(),
       logger: silentLogger,

@@ -1,4 +1,5 @@
 // The controller of public DNS as one peer runs it, on a real API and with a clock that a test can advance.
+import { challengesIn } from '../../../node/acme/model/records.ts'
 import { silentLogger } from '../../../node/base/logger.ts'
 import { WorkQueue } from '../../../node/base/work-queue.ts'
 import { createClient } from '../../../node/client/client.ts'
@@ -27,6 +28,7 @@ export class DnsTerm {
       { freeze: true },
     )
     const deps: DnsDeps = {
+      challengesIn,
       client: createClient({
         watch: (request, signal) => transport.watch(request, signal),
         send: (request, signal) =>

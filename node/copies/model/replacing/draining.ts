@@ -5,7 +5,7 @@ import type { Node, PersistentVolume, PersistentVolumeClaim } from '../../../obj
 import { isUnreachable } from '../../../objects/pods/tolerations.ts'
 import { assignmentOf } from '../assignment.ts'
 import { homeOf } from '../../../objects/volumes/matching.ts'
-import { keepVolumes, replacedBy } from './annotations.ts'
+import { keepVolumes, replacedBy } from '../../../objects/volumes/replacement.ts'
 import { isResting, progressOf } from './progress.ts'
 import { isReplaceable, requestOf } from './request.ts'
 

@@ -2,7 +2,7 @@
 import { stringIn } from '../../../objects/access.ts'
 import type { PersistentVolume } from '../../../objects/generated/core-v1.ts'
 import { type Copy, sourcesOf } from '../copies.ts'
-import { filling } from './annotations.ts'
+import { filling } from '../../../objects/volumes/replacement.ts'
 import { readNote, writeNote } from './notes.ts'
 
 /** How far the kubelet is with the copies that the volume names. */

@@ -3,7 +3,7 @@
 import { stringIn, stringsIn } from '../../../objects/access.ts'
 import type { PersistentVolumeClaim } from '../../../objects/generated/core-v1.ts'
 import { timeMs } from '../../../objects/times.ts'
-import { replaceProgress } from './annotations.ts'
+import { replaceProgress } from '../../../objects/volumes/replacement.ts'
 import { readNote, writeNote } from './notes.ts'
 import { type Request, requestOf } from './request.ts'
 

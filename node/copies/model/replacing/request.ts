@@ -2,7 +2,13 @@
 // annotations, so the right to change the claim is all that it takes. Pure.
 import type { PersistentVolume, PersistentVolumeClaim } from '../../../objects/generated/core-v1.ts'
 import { isBound } from '../../../objects/volumes/matching.ts'
-import { replaceBecause, replaceOn, replaceProgress, replaceVolume, replaceWith } from './annotations.ts'
+import {
+  replaceBecause,
+  replaceOn,
+  replaceProgress,
+  replaceVolume,
+  replaceWith,
+} from '../../../objects/volumes/replacement.ts'
 
 /** As `source`: the newest copy. */
 export const newest = 'newest'

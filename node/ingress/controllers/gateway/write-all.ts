@@ -1,9 +1,9 @@
 // One pass over all Gateways, ListenerSets, routes and policies: looks at them as the proxy does, and writes what
 // plan.ts and route-plan.ts make of that. It is loaded only where there are any.
-import type { FurtherInformers, GatewaySnapshot } from '../../../client/gateway-objects.ts'
+import type { FurtherInformers, GatewaySnapshot } from '../../client/gateway-objects.ts'
 import type { Informer } from '../../../client/informer.ts'
 import { keyOf } from '../../../client/object-cache.ts'
-import { gateways, httpRoutes } from '../../../client/resource-types.ts'
+import { gateways, httpRoutes } from '../../client/resource-types.ts'
 import { indexPolicies } from '../../model/gateway/backend-tls.ts'
 import { clientCertificateOf } from '../../model/gateway/certificates.ts'
 import { gatewayOfSet, ownGateways, setsOf, viewListeners } from '../../model/gateway/listeners.ts'

@@ -3,7 +3,7 @@
 import { Gathering } from '../../../base/gathering.ts'
 import type { WorkResult } from '../../../base/work-queue.ts'
 import { referenceTo } from '../../../client/event-recorder.ts'
-import { GatewayObjects } from '../../../client/gateway-objects.ts'
+import { GatewayObjects } from '../../client/gateway-objects.ts'
 import { together } from '../../../client/informer.ts'
 import { keyOf } from '../../../client/object-cache.ts'
 import { ingressClasses as classType, ingresses as ingressType, nodes as nodeType, secrets as secretType, services as serviceType } from '../../../client/resource-types.ts'

@@ -1,5 +1,6 @@
 // What Ingresses claim: the paths of their rules, and since when each of them has its hosts. Pure.
 import type { Ingress, IngressClass } from '../../../objects/generated/networking-v1.ts'
+import { laterHostsAnnotation, readLaterHosts } from '../../../objects/services/later-hosts.ts'
 import { readAnnotations } from '../ingress/annotations.ts'
 import { pathsOf } from '../ingress/rules.ts'
 import { classOf, isOwnIngress, ownIngressController, servingClass } from '../../../objects/services/ingress-class.ts'
@@ -11,28 +12,12 @@ import type { Claim } from './claims.ts'
  */
 export const sharedHostsAnnotation = 'shoal.dev/share-hosts-with'
 
-/**
- * On an Ingress: its hosts that came later than itself, `HOST=TIME` with commas between. The API writes it, and nobody
- * else can.
- */
-export const laterHostsAnnotation = 'shoal.dev/hosts-since'
-
 /** The namespaces that an annotation names. */
 export const sharedBy = (annotations: { readonly [name: string]: string } | undefined): readonly string[] =>
   (annotations?.[sharedHostsAnnotation] ?? '')
     .split(',')
     .map((name) => name.trim())
     .filter((name) => name !== '')
-
-/** What the annotation says: the time of each host that came later. */
-export const readLaterHosts = (text: string | undefined): ReadonlyMap<string, string> =>
-  new Map(
-    (text ?? '')
-      .split(',')
-      .flatMap((part) =>
-        part.includes('=') ? [[part.slice(0, part.indexOf('=')), part.slice(part.indexOf('=') + 1)] as const] : [],
-      ),
-  )
 
 /** The namespaces with which the cluster's own class lets all hosts be shared. */
 export const sharedByClass = (classes: readonly IngressClass[], name?: string): readonly string[] =>

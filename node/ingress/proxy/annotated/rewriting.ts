@@ -1,7 +1,7 @@
 // What annotations make of a request and its answer without asking anybody: redirects, the path for the backend, CORS.
 // Pure.
 // Sources: ingress-nginx documentation, "Annotations"; nginx documentation, `rewrite`.
-import { challengePrefix } from '../../../acme/model/challenges.ts'
+import { challengePrefix } from '../../model/challenges.ts'
 import { readTarget } from '../../model/ingress/paths.ts'
 import type { Cors } from '../../model/ingress/settings.ts'
 import { expanded, queryOf, type RequestFacts } from '../../model/ingress/variables.ts'

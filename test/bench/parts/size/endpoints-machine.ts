@@ -4,10 +4,12 @@
 // its programs and of the kernel on their behalf.
 import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
+import { acmeServing } from '../../../../node/acme/model/serving.ts'
 import { silentLogger } from '../../../../node/base/logger.ts'
 import { noMetrics } from '../../../../node/base/metrics.ts'
 import { createClient } from '../../../../node/client/client.ts'
 import { Informers } from '../../../../node/client/informers.ts'
+import { Ingress } from '../../../../node/ingress/proxy/ingress.ts'
 import { FollowedZone } from '../../../../node/network/dns/followed-zone.ts'
 import { Entrances } from '../../../../node/network/entrances.ts'
 import { FlowsDriver } from '../../../../node/network/proxy/flows-driver.ts'
@@ -77,7 +79,8 @@ const deps = {
 informers.start()
 await new Proxy(deps, cluster.self).start()
 new FollowedZone(deps, cluster.self).follow()
-await new Entrances(deps, cluster.self, 'lo', ['IPv4']).start()
+const ingress = new Ingress({ ...deps, acme: acmeServing }, cluster.self)
+await new Entrances(deps, ingress, cluster.self, 'lo', ['IPv4']).start()
 
 async function follow(changes: number): Promise<EndpointCost> {
   const before = spent()

@@ -4,6 +4,7 @@
 import { deepEqual, equal } from 'node:assert/strict'
 import { decideForNode } from '../../../../node/apiserver/access/node-authorizing.ts'
 import type { NodeView } from '../../../../node/apiserver/access/node-authorizing.ts'
+import { apiFeatures } from '../../../../node/daemon/api-features.ts'
 import type { JsonObject } from '../../../../node/objects/json.ts'
 
 const volume = (source: JsonObject): JsonObject => ({ name: 'v', ...source })
@@ -65,6 +66,7 @@ const objects: { readonly [resource: string]: readonly JsonObject[] } = {
 const field = (object: JsonObject, name: 'name' | 'namespace'): unknown =>
   (object['metadata'] as JsonObject)[name] ?? ''
 const view: NodeView = {
+  needsSecret: apiFeatures.nodeNeedsSecret,
   podsOn: (node) => pods.filter((pod) => (pod['spec'] as JsonObject)['nodeName'] === node),
   find: (_group, resource, namespace, name) =>
     (objects[resource] ?? []).find((one) => field(one, 'name') === name && field(one, 'namespace') === namespace),

@@ -4,6 +4,7 @@ import { attributesOf, decide } from '../../../../node/apiserver/access/authoriz
 import type { NodeView } from '../../../../node/apiserver/access/node-authorizing.ts'
 import { fillingFrom } from '../../../../node/copies/model/copies.ts'
 import { keySecretName } from '../../../../node/copies/model/names.ts'
+import { apiFeatures } from '../../../../node/daemon/api-features.ts'
 import type { RbacSource } from '../../../../node/identity/rbac.ts'
 import type { User } from '../../../../node/identity/users.ts'
 import { copiedAt } from '../../../../node/objects/volumes/snapshots.ts'
@@ -33,6 +34,7 @@ function allowed(target: string, fields: Partial<NodeView> = {}, user = node): s
   const [group = '', resource = '', subresource = ''] = what.split('/')
   const [namespace = '', name = ''] = where.split('/')
   const view: NodeView = {
+    needsSecret: apiFeatures.nodeNeedsSecret,
     podsOn: () => [pod],
     find: (_group, _resource, _namespace, nodeName) => ({ spec: { nodeName } }),
     volumes: () => [],

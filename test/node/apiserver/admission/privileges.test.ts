@@ -4,9 +4,10 @@ import { deepEqual, equal, match, ok, rejects } from 'node:assert/strict'
 import { nodeRestriction } from '../../../../node/apiserver/admission/node-restriction.ts'
 import { rbacEscalation } from '../../../../node/apiserver/admission/rbac-escalation.ts'
 import type { AdmissionPlugin, AdmissionRequest, AdmissionWorld } from '../../../../node/apiserver/admission/types.ts'
-import { replaceRequests } from '../../../../node/apiserver/admission/volumes/replace-requests.ts'
+import { replaceRequests } from '../../../../node/copies/admission/replace-requests.ts'
 import { earlierNetwork } from '../../../../node/base/cluster-network.ts'
-import { replaceVolume, replaceWith } from '../../../../node/copies/model/replacing/annotations.ts'
+import { apiFeatures } from '../../../../node/daemon/api-features.ts'
+import { replaceVolume, replaceWith } from '../../../../node/objects/volumes/replacement.ts'
 import { copiesLevel } from '../../../../protocol/base/levels.ts'
 import type { RbacSource } from '../../../../node/identity/rbac.ts'
 import { objectIn } from '../../../../node/objects/access.ts'
@@ -54,6 +55,7 @@ async function write(
   const rbac = { clusterRole: unused, role: unused, clusterRoleBindings: unused, roleBindings: unused }
   return plugin.admit(request, {
     ...others,
+    features: apiFeatures.admission,
     rbac,
     options: { defaultTolerationSeconds: 0 },
     ranges: earlierNetwork,

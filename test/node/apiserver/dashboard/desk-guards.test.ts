@@ -7,6 +7,7 @@ import { Storage } from '../../../../node/apiserver/storage.ts'
 import { Authenticator } from '../../../../node/apiserver/team/authenticator.ts'
 import { silentLogger } from '../../../../node/base/logger.ts'
 import { noMetrics } from '../../../../node/base/metrics.ts'
+import { apiFeatures } from '../../../../node/daemon/api-features.ts'
 import { createTokenKey } from '../../../../node/identity/ca.ts'
 import { signToken, Tokens } from '../../../../node/identity/tokens.ts'
 import { SingleAgreed } from '../../../support/api/single-agreed.ts'
@@ -86,6 +87,7 @@ describe('apiserver / dashboard / desk guards', () => {
       metrics: noMetrics,
     })
     desk = new DashboardDesk({
+      loadRollback: apiFeatures.loadRollback,
       tokens,
       authenticator,
       clock,

@@ -7,7 +7,7 @@ import { marksAt, saveMark } from '../../../../node/backup/places/marks.ts'
 import { backupName } from '../../../../node/backup/places/names.ts'
 import { Written } from '../../../../node/backup/places/read-back.ts'
 import { thinOut } from '../../../../node/backup/places/thinning.ts'
-import { placeFiles } from '../../../../node/copies/repository/place-files.ts'
+import { placeFiles } from '../../../../node/backup/restic/place-files.ts'
 import { BackupSite } from '../state/backup-site.ts'
 import { dayMs, testKey } from '../../../support/copies/fixtures.ts'
 

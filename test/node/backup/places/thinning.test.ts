@@ -8,7 +8,7 @@ import { marksAt, saveMark } from '../../../../node/backup/places/marks.ts'
 import { backupName } from '../../../../node/backup/places/names.ts'
 import { openPlace } from '../../../../node/backup/places/place.ts'
 import { staleMarks, surplusOf, thinOut } from '../../../../node/backup/places/thinning.ts'
-import { placeFiles } from '../../../../node/copies/repository/place-files.ts'
+import { placeFiles } from '../../../../node/backup/restic/place-files.ts'
 import { bytesOf } from '../../../support/buckets/suite.ts'
 
 const dayMs = 86_400_000

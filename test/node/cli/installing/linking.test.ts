@@ -55,7 +55,7 @@ describe('cli / installing / linking', () => {
     for (const thread of [
       'node/peer/thread/worker.ts',
       'node/store/log/log-writer.ts',
-      'node/network/edge/entry.ts',
+      'node/edge/entry.ts',
       'node/network/probe/entry.ts',
       'node/ingress/proxy/annotated/password-worker.ts',
       'node/ingress/proxy/threads/worker.ts',

@@ -10,12 +10,14 @@ import { silentLogger } from '../../../../node/base/logger.ts'
 import { noMetrics } from '../../../../node/base/metrics.ts'
 import { createClient } from '../../../../node/client/client.ts'
 import { createControllers } from '../../../../node/controllers/manager.ts'
+import { copyWithData } from '../../../../node/copies/api.ts'
 import { createPrivateKeyPem } from '../../../../node/identity/ca.ts'
 import { createCsr, issueCertificate } from '../../../../node/identity/certificates.ts'
 import type { KeyedCertificate } from '../../../../node/identity/ca.ts'
 import { createKubelet } from '../../../../node/kubelet/kubelet.ts'
 import { systemClock } from '../../../../node/platform/clock.ts'
 import { createScheduler } from '../../../../node/scheduler/scheduler.ts'
+import { loopFeatures } from '../../../../node/works/loop-features.ts'
 import { seededRandom } from '../../../../protocol/base/random.ts'
 import { ApiFixture } from '../../../support/api/api-fixture.ts'
 import { TestCommand } from '../../../support/cli/command.ts'
@@ -98,11 +100,16 @@ export class SmallCluster {
     }
     this.#parts.push(
       createKubelet(
-        { ...common, ...network, lease: new HandLease(), transport, volumeTransport: transport, runtime },
+        { copyWithData, ...common, ...network, lease: new HandLease(), transport, volumeTransport: transport, runtime },
         options,
       ),
-      createControllers({ ...works, rootCa: this.api.authority.certificate, agreedTimeMs: () => clock.wallMs() }),
-      createScheduler(works),
+      createControllers({
+        features: loopFeatures,
+        ...works,
+        rootCa: this.api.authority.certificate,
+        agreedTimeMs: () => clock.wallMs(),
+      }),
+      createScheduler({ ...works, features: loopFeatures }),
     )
     await this.apply(
       '',

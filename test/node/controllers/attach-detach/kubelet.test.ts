@@ -9,6 +9,7 @@ import { createClient } from '../../../../node/client/client.ts'
 import { createControllers } from '../../../../node/controllers/manager.ts'
 import type { CSINode, VolumeAttachment } from '../../../../node/objects/generated/storage-v1.ts'
 import { systemClock } from '../../../../node/platform/clock.ts'
+import { loopFeatures } from '../../../../node/works/loop-features.ts'
 import { seededRandom } from '../../../../protocol/base/random.ts'
 import { CsiBench } from '../../../support/csi/bench.ts'
 import { Sidecars } from '../../../support/csi/sidecars.ts'
@@ -26,6 +27,7 @@ describe('controllers / attach detach / kubelet', function () {
     const { api: transport, driver } = bench
     const clock = systemClock()
     const controllers = createControllers({
+      features: loopFeatures,
       transport: () => transport,
       clock,
       logger: silentLogger,

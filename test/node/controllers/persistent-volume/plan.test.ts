@@ -2,10 +2,12 @@
 import { deepEqual, equal, match } from 'node:assert/strict'
 import type { ClaimView } from '../../../../node/controllers/persistent-volume/plan.ts'
 import { planClaim } from '../../../../node/controllers/persistent-volume/plan.ts'
+import { claimRules } from '../../../../node/copies/replacing/claim-rules.ts'
 import type { Pod } from '../../../../node/objects/generated/core-v1.ts'
 import { makeClaim, makeClass, makeNode, makeUser, makeVolume, onNode } from '../../../support/volumes/volume-fixtures.ts'
 
 const view = (more: Partial<ClaimView>): ClaimView => ({
+  rules: claimRules,
   claim: makeClaim(), named: undefined, meant: [], free: [], storageClass: makeClass(), defaultClass: undefined, nodes: [makeNode('n1'), makeNode('n2')], volumesOn: () => 0, users: [], ...more,
 })
 const bound = { 'pv.kubernetes.io/bind-completed': 'yes' }

@@ -1,6 +1,7 @@
 // Keys and assignments as people annotate claims and machines come and go, and the removal of what nobody needs.
 // Holders are lists of names.
 import { deepEqual, equal, match, notEqual, ok } from 'node:assert/strict'
+import { loopFeatures } from '../../../../node/works/loop-features.ts'
 import { required } from '../../../../protocol/base/assert.ts'
 import { seededRandom } from '../../../../protocol/base/random.ts'
 import { timestamp } from '../../../../node/base/clock.ts'
@@ -72,6 +73,7 @@ describe('copies / controller', () => {
       })
     }
     controllers = createControllers({
+      features: loopFeatures,
       transport: () => api,
       clock: api.clock,
       logger: silentLogger,

@@ -10,6 +10,7 @@ import { dirname, join } from 'node:path'
 import { Readable } from 'node:stream'
 import { text } from 'node:stream/consumers'
 import { TLSSocket } from 'node:tls'
+import { openPlaceFiles } from '../../../../node/backup/restic/place-files.ts'
 import { required } from '../../../../protocol/base/assert.ts'
 import { requestTo } from '../../../../node/apiserver/kubelets/kubelet-connection.ts'
 import { createClient } from '../../../../node/client/client.ts'
@@ -97,6 +98,7 @@ describe('copies / holding / desk', () => {
       }
       const client = createClient(isFullPeer(self) ? api : new FakeApi())
       const holders = new Holders({
+        openPlace: openPlaceFiles,
         self,
         directory: join(directory, self),
         client,

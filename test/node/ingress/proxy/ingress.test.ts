@@ -4,6 +4,7 @@ import { deepEqual, equal, match } from 'node:assert/strict'
 import { once } from 'node:events'
 import { createServer as createWebServer, type Server } from 'node:http'
 import { type AddressInfo, createServer } from 'node:net'
+import { acmeServing } from '../../../../node/acme/model/serving.ts'
 import { silentLogger } from '../../../../node/base/logger.ts'
 import type { MemberView, MembershipView } from '../../../../node/base/views.ts'
 import { createClient } from '../../../../node/client/client.ts'
@@ -41,7 +42,7 @@ describe('ingress / proxy', () => {
   const begin = async (self: string, http = 0): Promise<readonly string[]> => {
     const warned: string[] = []
     const logger = { ...silentLogger, warn: (message: string) => warned.push(message), error: (message: string) => warned.push(message) }
-    const ingress = new Ingress({ informers, membership, clock: api.clock, logger, events: { event: (object, type, reason, message) => told.push(`${self} ${type} ${reason} ${object.kind} ${object.name} ${message}`) } }, self, { http, https: 0 })
+    const ingress = new Ingress({ acme: acmeServing, informers, membership, clock: api.clock, logger, events: { event: (object, type, reason, message) => told.push(`${self} ${type} ${reason} ${object.kind} ${object.name} ${message}`) } }, self, { http, https: 0 })
     begun.push(ingress)
     await ingress.start()
     await eventually(`${self} has something to say`, () => warned.length > 0)
@@ -151,7 +152,7 @@ describe('ingress / proxy', () => {
     const orders: IngressOrder[] = []
     const proxy: IngressProxy = { hasEarlierTable: () => true, tell: (one) => orders.push(one), follow: () => () => undefined }
     const events = { event: () => undefined }
-    const ingress = new Ingress({ informers, membership, clock: api.clock, logger: silentLogger, events, proxy }, 'a')
+    const ingress = new Ingress({ acme: acmeServing, informers, membership, clock: api.clock, logger: silentLogger, events, proxy }, 'a')
     begun.push(ingress)
     await ingress.start()
     await eventually('the watch of the Secret', () => heldBack.length > 0)
@@ -179,7 +180,7 @@ describe('ingress / proxy', () => {
       },
     }
     const events = { event: () => undefined }
-    const ingress = new Ingress({ informers, membership, clock: api.clock, logger: silentLogger, events, proxy }, 'a')
+    const ingress = new Ingress({ acme: acmeServing, informers, membership, clock: api.clock, logger: silentLogger, events, proxy }, 'a')
     begun.push(ingress)
     await ingress.start()
     await settle(12)

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { silentLogger } from '../../../../node/base/logger.ts'
 import { noMetrics } from '../../../../node/base/metrics.ts'
+import { copyWithData } from '../../../../node/copies/api.ts'
 import type { Container, Volume } from '../../../../node/objects/generated/core-v1.ts'
 import { Images } from '../../../../node/kubelet/images/images.ts'
 import { Starter } from '../../../../node/kubelet/pod/starter.ts'
@@ -44,7 +45,7 @@ describe('kubelet / pod / starter', () => {
       nodeCredentials: () => Promise.resolve([]),
       ...deps,
       images: new Images(deps, { ctrPath: 'false', endpoint: '', archivesDirectory: join(folder, 'archives'), dataDirectory: folder }),
-      volumes: new Volumes({ ...deps, metrics: noMetrics, tokens: new TokenKeeper(deps), node: () => undefined }, { podsDirectory: join(folder, 'pods'), volumesDirectory: join(folder, 'claimed'), volatileDirectory: join(folder, 'volatile') }),
+      volumes: new Volumes({ copyWithData, ...deps, metrics: noMetrics, tokens: new TokenKeeper(deps), node: () => undefined }, { podsDirectory: join(folder, 'pods'), volumesDirectory: join(folder, 'claimed'), volatileDirectory: join(folder, 'volatile') }),
       logs: {
         record: () => Promise.resolve(undefined),
         removeInstance: (path) => Promise.resolve(void archived.push(`now ${path}`)),

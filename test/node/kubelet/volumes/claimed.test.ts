@@ -4,6 +4,7 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } f
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { noMetrics } from '../../../../node/base/metrics.ts'
+import { copyWithData } from '../../../../node/copies/api.ts'
 import { TokenKeeper } from '../../../../node/kubelet/volumes/tokens.ts'
 import { Volumes } from '../../../../node/kubelet/volumes/volumes.ts'
 import { specOf } from '../../../../node/kubelet/view.ts'
@@ -23,7 +24,7 @@ describe('kubelet / volumes / claimed', () => {
   let folder: string
   const place = async (claim: PersistentVolumeClaim | undefined, found: PersistentVolume | undefined, pod: Pod = makePod(), node: Node | undefined = makeNode('n1')): Promise<string | undefined> => {
     const api = new FakeApi()
-    const volumes = new Volumes({ transport: api, clock: api.clock, metrics: noMetrics, tokens: new TokenKeeper({ transport: api, clock: api.clock }), node: () => node }, { podsDirectory: join(folder, 'pods'), volumesDirectory: join(folder, 'volumes'), volatileDirectory: join(folder, 'volatile') })
+    const volumes = new Volumes({ copyWithData, transport: api, clock: api.clock, metrics: noMetrics, tokens: new TokenKeeper({ transport: api, clock: api.clock }), node: () => node }, { podsDirectory: join(folder, 'pods'), volumesDirectory: join(folder, 'volumes'), volatileDirectory: join(folder, 'volatile') })
     const objects = { configMap: () => undefined, secret: () => undefined, claim: () => claim, volume: () => found }
     const paths = await volumes.setUp({ ...pod, spec: { ...specOf(pod), volumes: [volume] } }, { podAddresses: [], hostAddresses: [], allocatable: {}, signal: new AbortController().signal, objects })
     return paths.get('v')

@@ -3,6 +3,7 @@ import { deepEqual, equal, rejects, throws } from 'node:assert/strict'
 import { chmodSync, chownSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { copyWithData } from '../../../../node/copies/api.ts'
 import type { PodSpec } from '../../../../node/objects/generated/core-v1.ts'
 import { noMetrics } from '../../../../node/base/metrics.ts'
 import { TokenKeeper } from '../../../../node/kubelet/volumes/tokens.ts'
@@ -25,7 +26,7 @@ describe('kubelet / volumes', () => {
     folder = mkdtempSync(join(tmpdir(), 'shoal-volumes-'))
     const api = new FakeApi()
     tokens = new TokenKeeper({ transport: api, clock: api.clock })
-    volumes = new Volumes({ transport: api, clock: api.clock, metrics: noMetrics, tokens, node: () => undefined }, { podsDirectory: join(folder, 'pods'), volumesDirectory: join(folder, 'claimed'), volatileDirectory: join(folder, 'volatile') })
+    volumes = new Volumes({ copyWithData, transport: api, clock: api.clock, metrics: noMetrics, tokens, node: () => undefined }, { podsDirectory: join(folder, 'pods'), volumesDirectory: join(folder, 'claimed'), volatileDirectory: join(folder, 'volatile') })
   })
   afterEach(async () => {
     await volumes.tearDown('uid-1')

@@ -8,6 +8,7 @@ import { createClient } from '../../../../node/client/client.ts'
 import { Informers } from '../../../../node/client/informers.ts'
 import { nodes } from '../../../../node/client/resource-types.ts'
 import { planBalancer } from '../../../../node/controllers/load-balancer/plan.ts'
+import { ingressPorts } from '../../../../node/ingress/port-claims.ts'
 import { ProxyModel } from '../../../../node/network/proxy/model.ts'
 import { PeerPorts, planPeerPorts } from '../../../../node/network/proxy/peer-ports.ts'
 import type { Service } from '../../../../node/objects/generated/core-v1.ts'
@@ -62,6 +63,7 @@ describe('network / proxy / peer ports', () => {
     const listening = new Set(['22/tcp'])
     const ports = new PeerPorts(
       {
+        edgePorts: ingressPorts,
         clock: api.clock,
         informers,
         events: { event: () => undefined },

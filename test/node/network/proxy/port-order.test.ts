@@ -10,6 +10,7 @@ import { silentLogger } from '../../../../node/base/logger.ts'
 import { createClient } from '../../../../node/client/client.ts'
 import { Informers } from '../../../../node/client/informers.ts'
 import { ingressClasses, ingresses } from '../../../../node/client/resource-types.ts'
+import { ingressPorts } from '../../../../node/ingress/port-claims.ts'
 import { PeerPorts } from '../../../../node/network/proxy/peer-ports.ts'
 import { PortFile } from '../../../../node/network/proxy/port-file.ts'
 import type { Event, Pod, Service } from '../../../../node/objects/generated/core-v1.ts'
@@ -38,6 +39,7 @@ describe('network / proxy / the first user of a port', () => {
     const { clock } = api
     ports = new PeerPorts(
       {
+        edgePorts: ingressPorts,
         clock,
         informers,
         file: new PortFile(file(), silentLogger),

@@ -12,7 +12,7 @@ import { featureLevelKey } from '../../../../../protocol/state/rows.ts'
 import { AgreedTable } from '../../../../support/peer/agreed-table.ts'
 import { type Ran, TestCommand } from '../../../../support/cli/command.ts'
 import { makeClaim } from '../../../../support/volumes/volume-fixtures.ts'
-import { type Workload, World } from '../../../controllers/persistent-volume/replacing/world.ts'
+import { type Workload, World } from '../../../copies/replacing/world.ts'
 
 const claim = 'default/data-db-0'
 

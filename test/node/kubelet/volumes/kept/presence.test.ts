@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { noMetrics } from '../../../../../node/base/metrics.ts'
+import { copyWithData } from '../../../../../node/copies/api.ts'
 import { recordFolders, recordMount, whyUnmounted } from '../../../../../node/kubelet/volumes/kept/presence.ts'
 import { removeFolder, unmountAll } from '../../../../../node/kubelet/volumes/mount-table.ts'
 import { TokenKeeper } from '../../../../../node/kubelet/volumes/tokens.ts'
@@ -55,7 +56,7 @@ describe('kubelet / volumes / kept / presence', () => {
     const api = new FakeApi()
     const deps = { transport: api, clock: api.clock, metrics: noMetrics, node: () => node }
     const folders = { podsDirectory: join(root, 'pods'), volumesDirectory: directory, volatileDirectory: root }
-    return new Volumes({ ...deps, tokens: new TokenKeeper(deps) }, folders)
+    return new Volumes({ copyWithData, ...deps, tokens: new TokenKeeper(deps) }, folders)
   }
   const start = (volume = claimed, labels = {}): Promise<unknown> =>
     restarted().setUp(makePod({ volumes: [volume] }, { labels }), context)
