@@ -3,6 +3,7 @@ import type { AvailabilityReport } from './availability.ts'
 import type { PeerRole } from '../../protocol/base/roles.ts'
 import type { NatKind, PathKind } from '../../protocol/paths/types.ts'
 import type { ClusterNetwork } from './cluster-network.ts'
+import type { FindingLine, ReportedFinding } from './findings.ts'
 import type { TrialRestore, VolumesStatus } from './volume-status.ts'
 
 /** One peer as `shoal status` shows it. */
@@ -33,6 +34,8 @@ export interface PeerStatus {
   readonly rootless: boolean
   /** What keeps it from doing its part, as far as the asked peer knows; undefined when nothing does. */
   readonly trouble?: string
+  /** The same with its code. Absent from daemons up to 0.2.0. */
+  readonly finding?: ReportedFinding
   /** Where it stands in the turns to reboot; undefined unless it waits for one or has it. */
   readonly reboot?: string
 }
@@ -211,7 +214,7 @@ export type PodNetworkCheck =
 /** What `shoal doctor` found. */
 export interface DoctorReport {
   /** The worst first; empty when nothing is wrong. */
-  readonly findings: readonly { readonly level: 'broken' | 'warning'; readonly text: string }[]
+  readonly findings: readonly (ReportedFinding | FindingLine)[]
   /** In a large cluster: how many machines were not asked, and are not in `views`. */
   readonly unasked?: number
   /** Who sees whom, by name. */

@@ -5,6 +5,7 @@ import { AssertionError } from '../../protocol/base/assert.ts'
 import { type BackOffLimits, retryWaitMs } from './back-off.ts'
 import type { Clock, Timer } from './clock.ts'
 import type { LogFields, Logger } from './logger.ts'
+import { outputMarks } from './output-marks.ts'
 
 /** An API object, as far as an event must name it. */
 export interface NamedObject {
@@ -201,5 +202,5 @@ export const oneLine = (text: string): string => text.slice(0, maxLineLength).re
 export function describeException({ loop, item, object, error }: ExceptionReport): string {
   const key = [object?.metadata.namespace, object?.metadata.name].filter(Boolean).join('/')
   const subject = object === undefined ? item : `${object.kind ?? 'object'} ${key}`
-  return oneLine(`Internal error in ${loop}${subject === undefined ? '' : ` (${subject})`}: ${String(error)}`)
+  return oneLine(`${outputMarks.exception}${loop}${subject === undefined ? '' : ` (${subject})`}: ${String(error)}`)
 }

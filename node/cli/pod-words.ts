@@ -64,7 +64,7 @@ export const plainLine = (text: string): string =>
 export async function causeLines(
   client: Client,
   pod: PodName,
-  { what, figures = [], remedy, container }: Cause,
+  { cause, figures = [], remedy, container }: Cause,
 ): Promise<readonly string[]> {
   const log = container === undefined ? [] : await lastLines(client, pod, container)
   const below = [
@@ -72,7 +72,7 @@ export async function causeLines(
     ...(remedy === '' ? [] : [remedy]),
     ...(log.length === 0 ? [] : ['Its log ends:', ...log.map((line) => `  ${line}`)]),
   ]
-  return [what, ...below.map((line) => `  ${line}`)].map(plainLine)
+  return [cause, ...below.map((line) => `  ${line}`)].map(plainLine)
 }
 
 /**

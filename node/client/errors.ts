@@ -1,6 +1,7 @@
 // The errors of the client: the Status that the server answered, with the questions that callers ask of it, and what goes
 // wrong on the way there. Nothing is retried here.
 import { defineError } from '../base/errors.ts'
+import { objectsIn } from '../objects/access.ts'
 import type { StatusBody } from './types.ts'
 
 /** A request that the API refused. */
@@ -38,6 +39,9 @@ export const isNotServed = (error: unknown): boolean =>
 /** Somebody else changed the object first. */
 export const isConflict = (error: unknown): boolean => hasReason(error, 'Conflict')
 export const isAlreadyExists = (error: unknown): boolean => hasReason(error, 'AlreadyExists')
+/** Nothing can be created in the namespace, because it is being deleted. */
+export const isNamespaceTerminating = (error: unknown): boolean =>
+  error instanceof ApiError && objectsIn(error.status.details, 'causes').some((cause) => cause['reason'] === 'NamespaceTerminating')
 /** History no longer reaches to the wanted version: list again. */
 export const isExpired = (error: unknown): boolean => hasReason(error, 'Expired', 'Gone')
 

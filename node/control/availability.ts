@@ -3,6 +3,7 @@ import { compareTexts } from '../../protocol/base/text-order.ts'
 import type { Clock } from '../base/clock.ts'
 import type { DoctorReport } from '../base/control.ts'
 import { messageOf } from '../base/errors.ts'
+import { reported, warning } from '../base/findings.ts'
 import type { Client } from '../client/client.ts'
 import type { Peer } from '../peer/peer.ts'
 import type { Location } from '../tunnel/member/location.ts'
@@ -30,6 +31,6 @@ export async function withAvailability(report: DoctorReport, parts: Availability
     return { ...report, availability: await readAvailability(client, members, paths?.pairs ?? [], clock.wallMs()) }
   } catch (error) {
     const text = `single points of failure could not be examined: ${messageOf(error)}`
-    return { ...report, findings: [...report.findings, { level: 'warning', text }] }
+    return { ...report, findings: [...report.findings, reported([], warning('check-failed', text))] }
   }
 }

@@ -1,21 +1,24 @@
 // What `shoal doctor` says of unexpected exceptions: this daemon's from its memory, those of others from their events.
-import type { DoctorReport } from '../base/control.ts'
 import { messageOf } from '../base/errors.ts'
 import { exceptionReason, exceptionRemedy, exceptionShownMs, oneLine } from '../base/exceptions.ts'
+import { onNodes, reported, type ReportedFinding, warning } from '../base/findings.ts'
 import type { Client } from '../client/client.ts'
 import { events } from '../client/resource-types.ts'
 import { recentExceptions } from '../telemetry/exception-log.ts'
 
-type Findings = DoctorReport['findings']
+type Findings = readonly ReportedFinding[]
 
 /** One bug may hit many objects; the others are left to `shoal why`. */
 const maxFindings = 10
 
-const findingsOf = (texts: readonly string[]): Findings =>
-  [...new Set(texts)].slice(-maxFindings).map((text) => ({ level: 'warning', text: `${text}. ${exceptionRemedy}` }))
+const findingOf = (nodes: readonly string[], cause: string): ReportedFinding =>
+  onNodes(nodes, { ...warning('internal-error', cause, exceptionRemedy), summary: 'Internal error' })
+
+const newest = (findings: Findings): Findings =>
+  [...new Map(findings.map((one) => [one.cause, one])).values()].slice(-maxFindings)
 
 /** Those of this daemon. */
-export const ownExceptionFindings = (): Findings => findingsOf(recentExceptions())
+export const ownExceptionFindings = (): Findings => newest(recentExceptions().map((text) => findingOf([], text)))
 
 /** Those of all machines but `except`. They are read from the local copy, so this works without a quorum. */
 export async function exceptionFindings(client: Client, nowMs: number, except?: string): Promise<Findings> {
@@ -24,8 +27,11 @@ export async function exceptionFindings(client: Client, nowMs: number, except?: 
     const { items } = await client.resource(events).list({ fieldSelector, resourceVersion: '0' })
     const recent = items.filter(({ lastTimestamp }) => nowMs - Date.parse(lastTimestamp ?? '') < exceptionShownMs)
     const wanted = recent.filter(({ source }) => source?.component === 'shoal' && source.host !== except)
-    return findingsOf(wanted.map(({ source, message }) => oneLine(`${source?.host}: ${message}`)))
+    return newest(
+      wanted.map(({ source: { host = '' } = {}, message }) => findingOf([host], oneLine(`${host}: ${message}`))),
+    )
   } catch (error) {
-    return [{ level: 'warning', text: `Internal errors of other machines could not be read: ${messageOf(error)}` }]
+    const cause = `Internal errors of other nodes could not be read: ${messageOf(error)}`
+    return [reported([], warning('check-failed', cause))]
   }
 }

@@ -1,13 +1,13 @@
 // What `shoal doctor` says of machines that are short of memory, disk space or process ids. Pure.
-import type { DoctorReport } from '../base/control.ts'
+import { onNodes, type ReportedFinding } from '../base/findings.ts'
 import type { Node } from '../objects/generated/core-v1.ts'
 import { shortagesOf } from '../objects/pods/node-shortages.ts'
 
 /** Warnings: the peer itself works on. */
-export const pressureFindings = (nodes: readonly Node[]): DoctorReport['findings'] =>
-  nodes.flatMap((node) =>
-    shortagesOf(node).map(({ what, remedy }) => ({
-      level: 'warning' as const,
-      text: `${node.metadata.name}: ${what}. ${remedy}`,
-    })),
-  )
+export const pressureFindings = (nodes: readonly Node[]): readonly ReportedFinding[] =>
+  nodes.flatMap((node) => {
+    const { name = '' } = node.metadata
+    return shortagesOf(node).map((found) =>
+      onNodes([name], { ...found, severity: 'warning', cause: `${name}: ${found.cause}` }),
+    )
+  })

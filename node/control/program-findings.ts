@@ -1,5 +1,6 @@
 // Adds the machines' programs to the report of `shoal doctor`: their versions, and what follows from old ones.
 import type { DoctorReport } from '../base/control.ts'
+import { onNodes, type ReportedFinding, warning } from '../base/findings.ts'
 import { portableFormat, repositoriesOf } from '../copies/api.ts'
 import type { Node, PersistentVolume } from '../objects/generated/core-v1.ts'
 import { programFindings, someNames } from '../programs/model/findings.ts'
@@ -8,17 +9,17 @@ import { surveyPrograms } from '../programs/survey.ts'
 
 const nameOf = ({ metadata }: Node): string => metadata.name ?? ''
 
-function formatFindings(nodes: readonly Node[], volumes: readonly PersistentVolume[]): DoctorReport['findings'] {
+function formatFindings(nodes: readonly Node[], volumes: readonly PersistentVolume[]): readonly ReportedFinding[] {
   const machines = nodes.filter(hasOldRestic).map(nameOf)
   const claims = volumes
     .filter((volume) => repositoriesOf(volume).some(({ format }) => format !== portableFormat))
     .map(({ spec }) => `${spec?.claimRef?.namespace}/${spec?.claimRef?.name}`)
   if (machines.length === 0 || claims.length === 0) return []
-  const text =
+  const cause =
     `${someNames(machines)}: restic before 0.14 cannot read the copies of ${someNames([...new Set(claims)])} that ` +
-    'Shoal 0.1 made with a newer restic. Recover those on another machine, or install restic 0.14 or later. ' +
-    'New copies can be read everywhere'
-  return [{ level: 'warning', text }]
+    'Shoal 0.1 made with a newer restic'
+  const remedy = 'Recover those on another node, or install restic 0.14 or later. New copies can be read everywhere.'
+  return [onNodes(machines, warning('copy-format', cause, remedy))]
 }
 
 /** With what the Nodes report. */

@@ -1,14 +1,16 @@
 // What `shoal status` shows, put together from the agreed table of peers, soft membership and the engine's own status.
 import type { ClusterStatus, PeerStatus } from '../base/control.ts'
 import { timestamp } from '../base/clock.ts'
+import { broken, note, type Observation, onNodes, warning } from '../base/findings.ts'
 import type { MemberView } from '../base/views.ts'
 import { isFollower } from '../../protocol/base/roles.ts'
 import type { EngineStatus, PeerRecord } from '../../protocol/engine/types.ts'
 import type { Node } from '../objects/generated/core-v1.ts'
 import { internalAddress } from '../objects/node-address.ts'
+import { shortagesOf } from '../objects/pods/node-shortages.ts'
 import { isShutDown } from '../objects/pods/shutdown.ts'
 import { endpointsOf } from '../peer/addresses.ts'
-import { offInWords } from '../peer/time/clock-words.ts'
+import { clockRemedy, offInWords } from '../peer/time/clock-words.ts'
 import { agreedLevel } from '../peer/writes/feature-levels.ts'
 import { diskTrouble, type FullDisk } from '../peer/writes/full-disks.ts'
 import type { Peer } from '../peer/peer.ts'
@@ -86,21 +88,21 @@ function lagOf(record: PeerRecord, input: StatusInput): number | undefined {
 }
 
 /** Of itself a peer knows what its log lacks; of others what their Nodes tell. */
-function troubleOf(record: PeerRecord, node: Node | undefined, input: StatusInput): string | undefined {
+function troubleOf(record: PeerRecord, node: Node | undefined, input: StatusInput): Observation | undefined {
   const disk = input.fullDiskOf(record.peer)
   if (disk !== undefined) return diskTrouble(record.name, disk, input.lacksRoom)
-  if (node !== undefined && isShutDown(node)) return 'it was told to reboot or to power off, and is not back yet'
-  if (record.name === input.self && record.role !== 'guest' && input.engine?.mayVote === false) return 'its log was damaged: it does not vote until it has caught up'
+  if (node !== undefined && isShutDown(node)) return broken('node-shut-down', 'it was rebooted or powered off, and is not back yet', 'Wait for it, or switch it on.')
+  if (record.name === input.self && record.role !== 'guest' && input.engine?.mayVote === false) return warning('log-damaged', 'its log was damaged: it does not vote until it has caught up')
   const clockAheadMs = input.wrongClocks.get(record.peer)
-  if (clockAheadMs !== undefined) return `its clock is ${offInWords(clockAheadMs)}`
-  if (record.name === input.self && record.role !== 'witness' && !input.leased) return 'it has no lease of a majority: Pods that need one do not run on it'
-  if (input.engine?.leftBehind?.includes(record.peer) === true) return 'it does not keep up: writes do not wait for it, and are on the leader alone until it has them'
+  if (clockAheadMs !== undefined) return warning('clock-skew', `its clock is ${offInWords(clockAheadMs)}`, clockRemedy)
+  if (record.name === input.self && record.role !== 'witness' && !input.leased) return broken('no-lease', 'it has no lease from a quorum: Pods that need one do not run on it', 'Run `shoal doctor`.')
+  if (input.engine?.leftBehind?.includes(record.peer) === true) return warning('node-lagging', 'it does not keep up: writes do not wait for it, and are on the leader alone until it has them', 'Check its disk and its connection.')
   const copy = input.copyOf(record.peer)
-  if (copy !== undefined) return `another machine (${copy.refused}) showed the key of this one (${outerHost(record, copy.kept)}) and was refused`
-  const pressure = node?.status?.conditions?.find((condition) => /Pressure$/.test(condition.type) && condition.status === 'True')
-  if (pressure !== undefined) return pressure.message
+  if (copy !== undefined) return warning('node-cloned', `another machine (${copy.refused}) showed the key of this one (${outerHost(record, copy.kept)}) and was refused`, 'Stop Shoal on the copy.')
+  const [pressure] = node === undefined ? [] : shortagesOf(node)
+  if (pressure !== undefined) return { ...pressure, severity: 'warning' }
   const anewMs = input.joinedAnew.get(record.peer)
-  return anewMs !== undefined && input.nowMs - anewMs < anewShownMs ? `its log was lost: at ${timestamp(anewMs)} it joined anew under a new id` : undefined
+  return anewMs !== undefined && input.nowMs - anewMs < anewShownMs ? note('log-lost', `its log was lost: at ${timestamp(anewMs)} it joined anew under a new id`) : undefined
 }
 
 /** The whole picture as this peer sees it. */
@@ -128,7 +130,7 @@ export function clusterStatus(input: StatusInput): ClusterStatus {
       ...(lag === undefined ? {} : { lag }),
       runtime: node?.status?.nodeInfo?.containerRuntimeVersion ?? '',
       rootless: node?.metadata.labels?.[rootlessLabel] === 'true',
-      ...(trouble === undefined ? {} : { trouble }),
+      ...(trouble === undefined ? {} : { trouble: trouble.cause, finding: onNodes([record.name], trouble) }),
     }
   })
   return {

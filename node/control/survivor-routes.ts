@@ -29,8 +29,8 @@ export function doctorRoutes({ survivors, agreed }: Pick<Peer, 'survivors' | 'ag
     'GET /doctor': async (): Promise<DoctorReport> => {
       const names = new Set(survivors.examined().asked.map(({ name }) => name))
       const [{ findings, ...seen }, more, below, podNetwork] = await Promise.all([survivors.examine(), network((node) => names.has(node)), location?.examine(), checker?.check()])
-      const tried = (podNetwork ?? []).flatMap(podNetworkProblems).map((text) => ({ level: 'broken', text }) as const)
-      const disks = agreed.disks.troubles().map((text) => ({ level: 'broken', text }) as const)
+      const tried = (podNetwork ?? []).flatMap(podNetworkProblems)
+      const disks = agreed.disks.troubles()
       const exceptions = ownExceptionFindings()
       const own = { ...below, findings: [...disks, ...below?.findings ?? [], ...findings, ...more, ...tried, ...exceptions], ...seen, podNetwork }
       const report = await complete?.(own) ?? own

@@ -2,7 +2,7 @@
 // A namespace that is on its way out refuses new objects; that is no failure.
 import type { Namespace } from '../objects/generated/core-v1.ts'
 import type { Client } from '../client/client.ts'
-import { ApiError, isAlreadyExists, isNotFound } from '../client/errors.ts'
+import { isAlreadyExists, isNotFound, isNamespaceTerminating } from '../client/errors.ts'
 import type { Informer } from '../client/informer.ts'
 import type { ApiObject } from '../client/types.ts'
 
@@ -16,7 +16,7 @@ export async function createUnlessThere<T extends ApiObject>(client: Client, inf
   try {
     informer.assume(await client.resource(informer.type).create(object))
   } catch (error) {
-    const isEnding = error instanceof ApiError && error.reason === 'Forbidden' && error.message.includes('being terminated')
+    const isEnding = isNamespaceTerminating(error)
     if (!isAlreadyExists(error) && !isNotFound(error) && !isEnding) throw error
   }
 }

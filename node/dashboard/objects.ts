@@ -1,5 +1,6 @@
 // The shapes of API objects as far as the dashboard looks at them. Everything that a server may leave out is optional.
 // Types only, and names of kinds with their paths; what the fields mean is in the Kubernetes API reference.
+import type { ReportedFinding } from '../base/findings.ts'
 
 export interface Meta {
   readonly name: string
@@ -183,7 +184,7 @@ export interface PeersView {
   readonly views?: readonly { readonly name: string; readonly answers: boolean; readonly sees: readonly string[]; readonly misses: readonly string[] }[]
   /** In a cluster with a tunnel: the path of each pair, also in words. */
   readonly paths?: readonly { readonly between: readonly [string, string]; readonly kind: string; readonly words: string; readonly roundTrip: string }[]
-  readonly findings?: readonly { readonly level: string; readonly text: string }[]
+  readonly findings?: readonly ReportedFinding[]
 }
 
 /** A kind and its place in the API. */

@@ -56,6 +56,7 @@ export function statusThrough(told: ClusterStatus, own: ClusterStatus): ClusterS
       ...peer,
       pid: required(self.pid, 'a process'),
       ...(self.trouble === undefined ? {} : { trouble: self.trouble }),
+      ...(self.finding === undefined ? {} : { finding: self.finding }),
     }
   })
   return { ...told, peers, removed: own.removed }

@@ -2,7 +2,7 @@
 // other machines that the peers themselves do not need and so do not miss. Each is tried by a connection; one that
 // nobody takes is closed on the way.
 import { connect } from 'node:net'
-import type { DoctorReport } from '../base/control.ts'
+import { about, broken, type Observation, onNodes, type ReportedFinding } from '../base/findings.ts'
 import type { Node } from '../objects/generated/core-v1.ts'
 import type { EndpointSlice } from '../objects/generated/discovery-v1.ts'
 import { internalAddress } from '../objects/node-address.ts'
@@ -10,8 +10,6 @@ import { endpointsIn } from '../objects/services/endpoints.ts'
 import type { Obstacle } from './firewall/firewall.ts'
 import { wayTimeoutMs } from './limits.ts'
 import { gatewayOf } from './overlay/ranges.ts'
-
-type Finding = DoctorReport['findings'][number]
 
 /** A way to another machine, and what is lost without it. */
 export interface Way {
@@ -55,13 +53,21 @@ export function waysFrom(self: string, nodes: readonly Node[], api: readonly End
     })
 }
 
-const lost: { readonly [through in Way['through']]: (way: Way, tunnel: string) => string } = {
-  kubelet: ({ node, address, port }) =>
-    `TCP port ${port} of ${node} (${address}) is closed: its logs, measures, images and \`exec\` are not to be had from here`,
-  api: ({ node, address, port }) =>
-    `TCP port ${port} of ${node} (${address}) is closed: Pods of this machine that ask the API fail whenever they are led there`,
-  tunnel: ({ node }, tunnel) =>
-    `packets for Pods of ${node} do not arrive: a firewall drops ${tunnel}, there or on the way`,
+function closedWay({ node, address, port, through }: Way, tunnel: string): Observation {
+  const closed = `TCP port ${port} of ${node} (${address}) is closed`
+  const remedy = 'Open it in the firewalls between the nodes.'
+  switch (through) {
+    case 'kubelet':
+      return broken('kubelet-port-closed', `${closed}: its logs, metrics, images and \`exec\` are unavailable`, remedy)
+    case 'api':
+      return broken('api-port-closed', `${closed}: requests from Pods to the API fail when they are sent there`, remedy)
+    case 'tunnel':
+      return broken(
+        'pod-traffic-dropped',
+        `packets for Pods of ${node} do not arrive: a firewall drops ${tunnel}, there or on the way`,
+        remedy,
+      )
+  }
 }
 
 /** What is wrong, from the ways that are closed. `tunnel`: how packets of Pods travel. */
@@ -70,17 +76,17 @@ export function findings(
   closed: readonly Way[],
   obstacles: readonly Obstacle[],
   tunnel: string,
-): readonly Finding[] {
+): readonly ReportedFinding[] {
   const silent = new Set(closed.filter(({ through }) => through === 'kubelet').map(({ node }) => node))
   return [
-    ...obstacles.map(({ chain, reason }): Finding => ({
-      level: 'broken',
-      text: `the firewall of ${self} drops packets of Pods (${chain}), and it could not be opened: ${reason}`,
-    })),
+    ...obstacles.map(({ chain, reason }) => {
+      const cause = `the firewall of ${self} drops packets of Pods (${chain}), and it could not be opened: ${reason}`
+      return onNodes([self], about(chain, broken('firewall-blocks-pods', cause, 'Allow them in that chain.')))
+    }),
     // The tunnel is tried by the same port: where that is closed, nothing is known of it.
     ...closed
       .filter(({ through, node }) => through !== 'tunnel' || !silent.has(node))
-      .map((way): Finding => ({ level: 'broken', text: lost[way.through](way, tunnel) })),
+      .map((way) => onNodes([way.node], closedWay(way, tunnel))),
   ]
 }
 

@@ -5,7 +5,7 @@ import { required } from '../../protocol/base/assert.ts'
 import { BackOff, shortBackOff } from '../base/back-off.ts'
 import type { Clock, Timer } from '../base/clock.ts'
 import type { PortRange } from '../base/cluster-network.ts'
-import type { DoctorReport } from '../base/control.ts'
+import { broken, onNodes, type ReportedFinding } from '../base/findings.ts'
 import type { Startable } from '../base/lifecycle.ts'
 import type { Logger } from '../base/logger.ts'
 import type { Metrics } from '../base/metrics.ts'
@@ -194,11 +194,12 @@ export class Network implements Startable {
   }
 
   /** What keeps Pods from each other, as far as this machine can tell; for `shoal doctor`. It tries the ways to the Nodes that `isExamined` chooses. */
-  async examine(isExamined: (node: string) => boolean = () => true): Promise<DoctorReport['findings']> {
+  async examine(isExamined: (node: string) => boolean = () => true): Promise<readonly ReportedFinding[]> {
     const { nodeName } = this.#options
     const problem = this.#edge?.problem
-    if (problem !== undefined) return [{ level: 'broken', text: `on ${nodeName}, ${problem}. Its daemon's log says why` }]
-    if (!this.ready()) return [{ level: 'broken', text: `the Pod network of ${nodeName} is not up: its daemon's log says why` }]
+    const remedy = 'Run `journalctl -u shoal` on that node.'
+    if (problem !== undefined) return [onNodes([nodeName], broken('edge-down', `on ${nodeName}, ${problem}`, remedy))]
+    if (!this.ready()) return [onNodes([nodeName], broken('pod-network-down', `the Pod network of ${nodeName} is not up`, remedy))]
     const { informers } = this.#deps
     const ways = waysFrom(nodeName, informers.of(nodes).cache.list(), slicesByService(informers)('default/kubernetes')).filter(({ node }) => isExamined(node))
     const closed = await Promise.all(ways.map(async (way) => (await isTaken(way) ? [] : [way])))

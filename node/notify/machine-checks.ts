@@ -1,9 +1,10 @@
 // Finds the problems that only this machine sees: a disk that fills, and what `shoal doctor` calls broken.
 import { statfs } from 'node:fs/promises'
 import type { Clock } from '../base/clock.ts'
-import type { DoctorReport } from '../base/control.ts'
 import { reportException } from '../base/exceptions.ts'
-import { diskProblems, fromDoctor, mentions, type Problem } from './model/problem.ts'
+import type { Finding } from '../base/findings.ts'
+import { fromDoctor } from './model/node-problems.ts'
+import { diskProblems, type Problem } from './model/problem.ts'
 import type { ClusterView } from './types.ts'
 
 /** What the checks need. */
@@ -12,16 +13,19 @@ export interface MachineDeps {
   readonly clock: Clock
   readonly dataDirectory: string
   readonly view: () => ClusterView
-  /** The names of all machines. */
-  readonly machines: () => readonly string[]
   /** It probes other machines, and may take many seconds. */
-  readonly examine: () => Promise<DoctorReport['findings']>
+  readonly examine: () => Promise<readonly Finding[]>
 }
 
 /** Sooner after a finding or a start: what has passed must not seem to last, nor what lasts to have passed. */
 const examineEveryMs = { healthy: 5 * 60_000, otherwise: 60_000 } as const
 /** Further findings show once these are mended. They have to fit into a question to another peer. */
 const maxFindings = 10
+
+const isEffectOfLoss = ({ dependsOn }: Finding, missing: readonly string[]): boolean =>
+  dependsOn.some(
+    ({ code, subjects }) => code === 'node-unreachable' && subjects.some(({ name }) => missing.includes(name)),
+  )
 
 /** Makes the function that answers this machine's problems. It starts examinations, and does not wait for them. */
 export function machineChecks(deps: MachineDeps): () => Promise<readonly Problem[]> {
@@ -33,9 +37,11 @@ export function machineChecks(deps: MachineDeps): () => Promise<readonly Problem
   async function examine(): Promise<void> {
     examinedMs = clock.wallMs()
     const before = view()
-    const broken = before.hasQuorum ? (await deps.examine()).filter(({ level }) => level === 'broken') : []
-    const problems = broken.map(({ text }) => fromDoctor(text, deps.machines()))
-    findings = problems.filter((problem) => !mentions(problem, before.missing)).slice(0, maxFindings)
+    const broken = before.hasQuorum ? (await deps.examine()).filter(({ severity }) => severity === 'broken') : []
+    findings = broken
+      .filter((finding) => !isEffectOfLoss(finding, before.missing))
+      .slice(0, maxFindings)
+      .map(fromDoctor)
     isKnownHealthy = before.hasQuorum && findings.length === 0
   }
 

@@ -9,7 +9,8 @@ import type { JsonObject } from '../objects/json.ts'
 import { Deliveries } from './deliveries.ts'
 import type { History } from './model/history.ts'
 import { downtimeMs, historyMs, roundMs } from './model/limits.ts'
-import { distinct, mentions, noQuorum, type Problem, type Sighting, unreachable, wasDown } from './model/problem.ts'
+import { asRecorded, isAboutAny } from './model/node-problems.ts'
+import { distinct, noQuorum, type Problem, type Sighting, unreachable, wasDown } from './model/problem.ts'
 import { afterDowntime, type FirstSeen, newIncident, track } from './model/tracking.ts'
 import { Replica } from './replica.ts'
 import type { ClusterView, MonitorDeps } from './types.ts'
@@ -65,7 +66,7 @@ export class Monitor {
   /** Sends a test message to a receiver. Resolves with the failure, or an empty text. */
   async test(name: string): Promise<string> {
     const receiver = this.#deps.receivers().find((one) => one.name === name)
-    return receiver === undefined ? 'this peer does not know the receiver' : this.#deliveries.test(receiver)
+    return receiver === undefined ? 'this node does not know the receiver' : this.#deliveries.test(receiver)
   }
 
   /** Answers the monitor of another full peer. */
@@ -103,9 +104,11 @@ export class Monitor {
   }
 
   async #round(): Promise<void> {
-    const { ownProblems, view } = this.#deps
+    const { ownProblems, view, clock } = this.#deps
     const replica = this.#replica
-    replica.ownProblems = (await ownProblems().catch((error: unknown) => this.#failed(error))) ?? []
+    const own = (await ownProblems().catch((error: unknown) => this.#failed(error))) ?? []
+    // The reporter may run an earlier version.
+    replica.ownProblems = asRecorded(own, replica.history, clock.wallMs())
     await replica.sync(replica.ownProblems.length > 0 || !view().hasQuorum ? 'all' : 'differing')
     const seen = view()
     if (this.#isReporter(seen)) {
@@ -125,13 +128,13 @@ export class Monitor {
   }
 
   async #look({ hasQuorum, missing }: ClusterView): Promise<readonly Sighting[]> {
-    const { self, survey } = this.#deps
+    const { self, survey, clock } = this.#deps
     if (!hasQuorum) return [asBroken(noQuorum(self, missing))]
     const reported = [...this.#replica.ownProblems, ...this.#replica.reports().flatMap(({ problems }) => problems)]
     const ofMachines = [
       ...missing.map((name) => unreachable(self, name)),
       // That a dead machine's ports are closed is no problem of its own.
-      ...reported.filter((problem) => !mentions(problem, missing)),
+      ...asRecorded(reported, this.#replica.history, clock.wallMs()).filter((problem) => !isAboutAny(problem, missing)),
     ]
     return distinct([...ofMachines.map(asBroken), ...(await survey())])
   }

@@ -2,7 +2,8 @@
 // explanations are loaded only by the peer that reports, and the code that sends with the first message.
 import type { PeerId } from '../../protocol/base/ids.ts'
 import type { PeerRecord } from '../../protocol/engine/types.ts'
-import { type DoctorReport, fieldOf } from '../base/control.ts'
+import { fieldOf } from '../base/control.ts'
+import type { Finding } from '../base/findings.ts'
 import type { Startable } from '../base/lifecycle.ts'
 import type { Logger } from '../base/logger.ts'
 import type { ControlRoutes } from '../control/control-server.ts'
@@ -20,7 +21,7 @@ import { Monitor } from './monitor.ts'
 import type { SurveyDeps } from './survey.ts'
 import type { ClusterView, MonitorDeps } from './types.ts'
 
-type Findings = DoctorReport['findings']
+type Findings = readonly Finding[]
 
 /** The parts of a full peer that its monitor uses. */
 export interface PeerParts extends SurveyDeps {
@@ -80,13 +81,12 @@ async function examine(parts: PeerParts): Promise<Findings> {
 function monitorDeps(parts: PeerParts): MonitorDeps {
   const { peer, clock, logger, dataDirectory } = parts
   const common = { self: peer.identity.file.name, clock, view: () => viewOf(peer) }
-  const machines = (): readonly string[] => namesOf(peer.peers())
   let survey: MonitorDeps['survey'] | undefined
   return {
     ...common,
     logger,
     storage: historyFile(new DataDirectory(dataDirectory).problems),
-    ownProblems: machineChecks({ ...common, dataDirectory, machines, examine: () => examine(parts) }),
+    ownProblems: machineChecks({ ...common, dataDirectory, examine: () => examine(parts) }),
     receivers: () => storedReceivers(parts),
     send: async (...what) => (await import('./sending.ts')).send(...what),
     survey: async () => {

@@ -5,7 +5,7 @@ import { withTimeout } from '../base/clock.ts'
 import { messageOf } from '../base/errors.ts'
 import { isTrue, objectIn, objectsIn, stringIn } from '../objects/access.ts'
 import type { JsonObject } from '../objects/json.ts'
-import { emptyHistory, type History, merged, readHistory, readProblem } from './model/history.ts'
+import { commonJson, emptyHistory, type History, merged, readHistory, readProblem } from './model/history.ts'
 import { roundMs } from './model/limits.ts'
 import type { Problem } from './model/problem.ts'
 import type { MonitorDeps } from './types.ts'
@@ -25,7 +25,7 @@ const patienceMs = 5_000
 /** A peer that has something to report repeats it in every round. */
 const reportValidMs = 3 * roundMs
 
-const digestOf = (history: History): string => hash('sha256', JSON.stringify(history), 'base64url')
+const digestOf = (history: History): string => hash('sha256', commonJson(history), 'base64url')
 
 /** See the head of this file. */
 export class Replica {

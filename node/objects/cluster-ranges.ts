@@ -12,6 +12,7 @@ import {
   type PortRange,
 } from '../base/cluster-network.ts'
 import type { ShoalError } from '../base/errors.ts'
+import { about, broken, type Observation, reported } from '../base/findings.ts'
 import { type AddressRange, addressRange, addressText, overlaps, plainNetwork } from './address-ranges.ts'
 import { networkSettingInvalid, rangeOverlaps, rangesCollide } from './errors.ts'
 
@@ -292,20 +293,22 @@ export function overlapsOf(network: ClusterNetwork, machine: readonly MachineNet
  */
 export type OverlapTime = 'init' | 'join' | 'later'
 
-/** Cause and remedy, in two sentences. */
-export function overlapWords({ device, cidr, name, range, option, suggestion }: Overlap, when: OverlapTime): string {
+/** An overlap with the remedy that fits the moment. */
+export function overlapFinding(
+  { device, cidr, name, range, option, suggestion }: Overlap,
+  when: OverlapTime,
+): Observation {
   const cause = `The network ${cidr} on ${device} overlaps ${range}, the cluster's range for ${rules[name].of}`
   const choice =
     suggestion === undefined ? `a ${option} that is free, which may have to be smaller` : `${option} ${suggestion}`
   const anew = `or make a new cluster with ${choice}: a cluster's ranges never change`
-  switch (when) {
-    case 'init':
-      return `${cause}, so packets for one would go to the other. Run shoal init with ${choice}.`
-    case 'join':
-      return `${cause}, so packets for one would go to the other. Give that network other addresses and join again, ${anew}.`
-    case 'later':
-      return `${cause}, so packets for one may go to the other. Give that network other addresses, ${anew}.`
+  const remedies = {
+    init: `Run shoal init with ${choice}.`,
+    join: `Give that network other addresses and join again, ${anew}.`,
+    later: `Give that network other addresses, ${anew}.`,
   }
+  const effect = `packets for one ${when === 'later' ? 'may' : 'would'} go to the other`
+  return about(`${device} ${range}`, broken('range-overlap', `${cause}, so ${effect}`, remedies[when]))
 }
 
 /**
@@ -314,7 +317,7 @@ export function overlapWords({ device, cidr, name, range, option, suggestion }: 
  */
 export function overlapError(found: readonly Overlap[], when: OverlapTime): ShoalError {
   const firsts = rangeNames.flatMap((name) => found.find((one) => one.name === name) ?? [])
-  return rangeOverlaps.make({ words: firsts.map((one) => overlapWords(one, when)).join(' ') })
+  return rangeOverlaps.make({ words: firsts.map((one) => reported([], overlapFinding(one, when)).text).join(' ') })
 }
 
 /**

@@ -4,11 +4,10 @@
 import { endpointText, isPublic } from '../../protocol/paths/endpoints.ts'
 import { fullMeshMost, safeMtu } from '../../protocol/paths/limits.ts'
 import { type Endpoint, type NatKind, natKinds, pathKinds } from '../../protocol/paths/types.ts'
-import { type DoctorReport, fieldOf, type PairStatus, type PathsReport } from '../base/control.ts'
+import { fieldOf, type PairStatus, type PathsReport } from '../base/control.ts'
+import { broken, type Observation, onNodes, type ReportedFinding, warning } from '../base/findings.ts'
 import { overheadBytes, viewMostBytes } from './limits.ts'
 import type { PathView, TunnelView } from './types.ts'
-
-type Finding = DoctorReport['findings'][number]
 
 /** A machine, and what it has said; no view if it has not answered. */
 export interface Said {
@@ -105,70 +104,67 @@ const natWords: { readonly [kind in NatKind]: string } = {
   'port-keeping': 'is behind a port-restricted NAT',
   'port-changing': 'is behind a NAT that changes ports, most likely a symmetric one',
   symmetric: 'is behind a symmetric NAT',
-  'udp-blocked': 'is in a network that lets no UDP out',
+  'udp-blocked': 'is in a network that blocks outgoing UDP',
   unknown: 'is in a network that the other has no route to',
 }
 
 const portOf = ({ endpoints }: Said): string => String(endpoints[0]?.port ?? 'of --listen')
 
-function overTcp(one: Said, other: Said, machines: readonly Said[]): string {
+function overTcp(one: Said, other: Said, machines: readonly Said[]): Observation {
   const [client, server] = other.view?.nat === 'udp-blocked' || one.view?.nat === 'none' ? [other, one] : [one, other]
   const othersReachIt = machines.some(
     ({ view }) => view?.paths.some(({ to, kind }) => to === server.name && kind === 'direct') === true,
   )
-  const cause = othersReachIt
-    ? `the network of ${client.name} lets no UDP out: allow UDP to port ${portOf(server)} there`
-    : `UDP port ${portOf(server)} of ${server.name} is closed, or the network of ${client.name} lets no UDP out: open it`
-  return `${client.name} reaches ${server.name} over TCP, which is slow, because ${cause}`
+  const blocked = `the network of ${client.name} blocks outgoing UDP`
+  const reason = othersReachIt ? blocked : `UDP port ${portOf(server)} of ${server.name} is closed, or ${blocked}`
+  const cause = `${client.name} reaches ${server.name} over TCP, which is slow, because ${reason}`
+  return warning('path-over-tcp', cause, `Allow UDP to port ${portOf(server)}.`)
 }
 
-function relayed(one: Said, other: Said, via: string): string {
+function relayed(one: Said, other: Said, via: string): Observation {
   const nats = [one, other].map(({ name, view }) => `${name} ${natWords[view?.nat ?? 'unknown']}`).join(', and ')
   const hasUdp = [one, other].every(({ view }) => view?.nat !== 'udp-blocked')
   const remedy = hasUdp
-    ? `forward UDP port ${portOf(one)} at the router of one of them, or turn UPnP on there (the machine needs the package miniupnpc)`
+    ? `forward UDP port ${portOf(one)} at the router of one of them, or turn UPnP on there (the node needs the package miniupnpc)`
     : 'allow UDP'
-  return `${one.name} and ${other.name} speak through ${via}, and lose each other without it: ${nats}. For a direct path, ${remedy}`
+  const cause = `${one.name} and ${other.name} are relayed through ${via}, and depend on it: ${nats}`
+  return warning('path-relayed', cause, `For a direct path, ${remedy}.`)
 }
 
-function unreached(one: Said, other: Said): string {
+function unreached(one: Said, other: Said): Observation {
   const open = [one, other].find(({ endpoints }) => endpoints.some(({ host }) => isPublic(host)))
   const where =
     open === undefined
-      ? `neither has a public address, and no full peer reaches both: forward port ${portOf(other)}, UDP or TCP, at one of their routers`
+      ? `neither has a public address, and no node can relay between them: forward port ${portOf(other)}, UDP or TCP, at one of their routers`
       : `port ${portOf(open)} of ${open.name} (${open.endpoints.map(endpointText).join(', ')}) is closed for UDP and for TCP: open one of them`
-  return `there is no path between ${one.name} and ${other.name}. If both are on, ${where}`
+  return broken('path-missing', `there is no path between ${one.name} and ${other.name}`, `If both are on, ${where}.`)
 }
 
 function pairFindings(
   { between, kind, via = 'a relay', mtu }: PairStatus,
   machines: readonly Said[],
-): readonly Finding[] {
+): readonly ReportedFinding[] {
   const [one, other] = between.map((name) => machines.find((machine) => machine.name === name))
   if (one === undefined || other === undefined) return []
-  if (kind === 'none') return [{ level: 'broken', text: unreached(one, other) }]
-  if (kind === 'tcp') return [{ level: 'warning', text: overTcp(one, other, machines) }]
-  if (kind === 'relay' || kind === 'relay-tcp') return [{ level: 'warning', text: relayed(one, other, via) }]
+  if (kind === 'none') return [onNodes(between, unreached(one, other))]
+  if (kind === 'tcp') return [onNodes(between, overTcp(one, other, machines))]
+  if (kind === 'relay' || kind === 'relay-tcp') return [onNodes(between, relayed(one, other, via))]
   if (mtu >= safeMtu) return []
   const narrow = `the path between ${one.name} and ${other.name} has an MTU below ${safeMtu + overheadBytes} bytes, and drops fragments`
-  return [
-    {
-      level: 'warning',
-      text: `${narrow}: IPv4 is fitted to it, but large IPv6 packets of Pods are lost. Raise the MTU, or let fragments pass`,
-    },
-  ]
+  const cause = `${narrow}: IPv4 adapts to it, but large IPv6 packets of Pods are lost`
+  return [onNodes(between, warning('path-mtu', cause, 'Raise the MTU, or allow fragments.'))]
 }
 
 /** What is wrong, or slower than it could be. Of a machine that does not answer only the path from `self` is told. */
-export function tunnelFindings(self: string, machines: readonly Said[]): readonly Finding[] {
+export function tunnelFindings(self: string, machines: readonly Said[]): readonly ReportedFinding[] {
   const silent = new Set(machines.flatMap(({ name, view }) => (view === undefined ? [name] : [])))
   const pairs = pathsReport(machines).pairs.filter(
     ({ between }) => between.includes(self) || !between.some((name) => silent.has(name)),
   )
-  const troubles = machines.flatMap(({ name, view }): readonly Finding[] =>
+  const troubles = machines.flatMap(({ name, view }): readonly ReportedFinding[] =>
     view?.trouble === undefined
       ? []
-      : [{ level: 'broken', text: `the tunnel of ${name} is not set up: ${view.trouble}` }],
+      : [onNodes([name], broken('tunnel-down', `the tunnel of ${name} is not set up: ${view.trouble}`))],
   )
   return [...troubles, ...pairs.flatMap((pair) => pairFindings(pair, machines))]
 }

@@ -1,6 +1,8 @@
 // What an explanation is made of: causes, each with its remedy, and behind a cause the answers about the objects that
 // it leads to. Pure data, which the command prints and the dashboard draws.
-import type { Cause as OwnCause, Level } from '../objects/pods/why.ts'
+import type { FindingCode } from '../base/finding-codes.ts'
+import type { Finding, Named, Severity } from '../base/findings.ts'
+import type { Cause as OwnCause } from '../objects/pods/why.ts'
 import type { Item, Kind } from './kinds.ts'
 
 /** An object; the namespace is empty for those that are in none. */
@@ -10,11 +12,10 @@ export interface Subject {
   readonly name: string
 }
 
+/** A finding about the subject of its answer. With a topic, notifications report it even if it is a note. */
 export interface Cause extends OwnCause {
   /** The next links of the chain. */
   readonly behind?: readonly Answer[]
-  /** Makes the cause a problem of its own in notifications, apart from others of its object, even if it is a note. */
-  readonly topic?: string
 }
 
 export interface Answer {
@@ -36,41 +37,54 @@ export const subjectOf = (kind: Kind, { metadata: { namespace = '', name = '' } 
   name,
 })
 
-/** A cause that does not pass by itself. */
-export const broken = (what: string, remedy = ''): Cause => ({ level: 'broken', what, remedy })
-/** A cause that may pass by itself. */
-export const waiting = (what: string, remedy = ''): Cause => ({ level: 'waiting', what, remedy })
-/** Something worth knowing that breaks nothing. */
-export const note = (what: string, remedy = ''): Cause => ({ level: 'note', what, remedy })
+const worstFirst: readonly Severity[] = ['broken', 'warning', 'waiting', 'note']
 
-/** The same cause with a topic. */
-export const about = (topic: string, cause: Cause): Cause => ({ ...cause, topic })
-
-const worstFirst: readonly Level[] = ['broken', 'waiting', 'note']
-
-/** The level of the worst cause; `note` if there is none. */
-export const levelOf = (causes: readonly Cause[]): Level =>
-  worstFirst.find((level) => causes.some((cause) => cause.level === level)) ?? 'note'
+/** The severity of the worst cause; `note` if there is none. */
+export const severityOf = (causes: readonly Cause[]): Severity =>
+  worstFirst.find((severity) => causes.some((cause) => cause.severity === severity)) ?? 'note'
 
 /** Whether nothing is broken or waited for. */
-export const isWell = ({ causes }: Pick<Answer, 'causes'>): boolean => levelOf(causes) === 'note'
+export const isWell = ({ causes }: Pick<Answer, 'causes'>): boolean => severityOf(causes) === 'note'
 
 /** A cause that is as bad as what lies behind it. */
-export const leadingTo = (what: string, behind: readonly Answer[]): Cause => ({
-  level: levelOf(behind.flatMap(({ causes }) => causes)),
-  what,
+export const leadingTo = (code: FindingCode, cause: string, behind: readonly Answer[]): Cause => ({
+  code,
+  severity: severityOf(behind.flatMap(({ causes }) => causes)),
+  cause,
   remedy: '',
   behind,
 })
 
 /** The last link of the worst chain: what to say where there is room for one line. */
 export function rootCause(causes: readonly Cause[]): Cause | undefined {
-  const level = levelOf(causes)
-  const worst = causes.find((cause) => cause.level === level)
-  const deeper = (worst?.behind ?? []).flatMap((answer) => answer.causes).filter((cause) => cause.level !== 'note')
+  const severity = severityOf(causes)
+  const worst = causes.find((cause) => cause.severity === severity)
+  const deeper = (worst?.behind ?? []).flatMap((answer) => answer.causes).filter((cause) => cause.severity !== 'note')
   return deeper.length === 0 ? worst : rootCause(deeper)
 }
 
 /** Whether something began more than `patienceMs` ago. What has no time has just begun. */
 export const hasLasted = (since: string | null | undefined, patienceMs: number, nowMs: number): boolean =>
   nowMs - Date.parse(since ?? '') > patienceMs
+
+/** A subject as findings name it. */
+export const namedOf = ({ kind, namespace, name }: Subject): Named => ({ kind: kind.kind, namespace, name })
+
+const subjectsOf = ({ subject, alike = [] }: Answer): readonly Named[] => [subject, ...alike].map(namedOf)
+
+const faultsOf = (answer: Answer): Finding['dependsOn'] =>
+  answer.causes
+    .filter(({ severity }) => severity !== 'note')
+    .map(({ code }) => ({ code, subjects: subjectsOf(answer) }))
+
+/** The causes as a flat list, each followed by those that it depends on. */
+export function findingsAbout(subjects: readonly Named[], causes: readonly Cause[]): readonly Finding[] {
+  return causes.flatMap(({ behind = [], ...found }) => [
+    { ...found, subjects, dependsOn: behind.flatMap(faultsOf) },
+    ...behind.flatMap(findingsOf),
+  ])
+}
+
+/** The same of an answer, unless they stand further up. */
+export const findingsOf = (answer: Answer): readonly Finding[] =>
+  answer.isTold === true ? [] : findingsAbout(subjectsOf(answer), answer.causes)

@@ -1,7 +1,8 @@
 // The link from a rule of an Ingress or a route to its Service, and what peers have reported of serving either. Pure.
+import { broken, note } from '../base/findings.ts'
 import type { IngressServiceBackend } from '../objects/generated/networking-v1.ts'
 import { portOf } from '../objects/services/ingress-class.ts'
-import { broken, hasLasted, isWell, leadingTo, note } from './answer.ts'
+import { hasLasted, isWell, leadingTo } from './answer.ts'
 import type { Cause } from './answer.ts'
 import { kinds } from './kinds.ts'
 import type { Item } from './kinds.ts'
@@ -26,11 +27,13 @@ function causesOf(backend: Backend, requests: string, world: World): readonly Ca
   const { namespace, name } = backend
   const service = world.get(kinds.services, namespace, name)
   const leads = `Requests for ${requests} go to the Service ${name}`
-  if (service === 'hidden') return [note(`${leads}, which you may not read`)]
+  if (service === 'hidden') return [note('not-permitted', `${leads}, which you may not read`)]
   if (service === 'missing') {
     const others = (world.list(kinds.services, namespace) ?? []).map(({ metadata }) => metadata.name ?? '')
     const figures = others.length === 0 ? [] : [`The namespace ${namespace} has ${listed(others)}.`]
-    return [{ ...broken(`${leads}, which does not exist`, 'Make it, or correct the name.'), figures }]
+    return [
+      { ...broken('backend-missing', `${leads}, which does not exist`, 'Create it, or correct the name.'), figures },
+    ]
   }
   const ofProtocol = service.spec?.ports?.find(
     ({ port, protocol = 'TCP' }) => port === backend.port?.number && protocol === backend.protocol,
@@ -42,13 +45,14 @@ function causesOf(backend: Backend, requests: string, world: World): readonly Ca
     )
     return [
       broken(
+        'backend-port-missing',
         `${leads}, which has no port ${portText(backend)}`,
         `Name a port of the Service, not one of its Pods: it has ${listed(ports) || 'none'}.`,
       ),
     ]
   }
   const answer = whyService(service, world, port)
-  return isWell(answer) ? [] : [leadingTo(`${leads}, port ${port.port}`, [answer])]
+  return isWell(answer) ? [] : [leadingTo('backend-failing', `${leads}, port ${port.port}`, [answer])]
 }
 
 /** What is wrong behind the rules; each port of a Service is looked at once. */
@@ -66,7 +70,7 @@ export function peerReports(owner: Item, world: World): readonly Cause[] {
     .filter(({ reason }) => reason === 'PeerNotServing' || reason === 'CertificateBroken')
   const recent = reports.filter(({ lastTimestamp }) => !hasLasted(lastTimestamp, recentEventMs, world.nowMs))
   const notes = [...new Set(recent.map(({ message }) => message))].map((message) =>
-    note(`A peer has lately reported: ${message}`),
+    note('proxy-warning', `A node recently reported: ${message}`),
   )
   return [...takenPortCauses(owner, world), ...notes]
 }

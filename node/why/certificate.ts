@@ -6,8 +6,8 @@ import { hostCertificates, problemText } from '../acme/model/records.ts'
 import type { HostCertificate } from '../acme/model/records.ts'
 import { textIn } from '../acme/model/secret-data.ts'
 import { whyLeftAlone } from '../acme/model/wanted.ts'
+import { about, broken, note, waiting } from '../base/findings.ts'
 import type { Event, Secret } from '../objects/generated/core-v1.ts'
-import { about, broken, note, waiting } from './answer.ts'
 import type { Cause } from './answer.ts'
 import { kinds } from './kinds.ts'
 import type { Item } from './kinds.ts'
@@ -36,10 +36,11 @@ export interface Certificate {
 }
 
 /** What helps where no certificate is ordered. */
-export const accountRemedy = '`shoal acme setup --email ADDRESS` has the cluster get certificates by itself.'
+export const accountRemedy = '`shoal acme setup --email ADDRESS` turns on automatic certificates.'
 
 /** The site still works, but somebody has to act before it stops. */
-const expiring = (what: string, remedy: string): Cause => about('certificate', note(what, remedy))
+const expiring = (what: string, remedy: string): Cause =>
+  about('certificate', note('certificate-expiring', what, remedy))
 
 /** What is ordered, by namespace and host; undefined if that is hidden. */
 const ordersIn = oncePerWorld((world) => {
@@ -59,14 +60,21 @@ function ordered(
   world: World,
 ): Certificate {
   const remedy = problem === undefined ? '' : problemText(problem)
-  if (state === 'ordering') return { state, causes: [waiting(`The certificate for ${host} is being ordered`)] }
+  if (state === 'ordering')
+    return { state, causes: [waiting('certificate-pending', `The certificate for ${host} is being ordered`)] }
   if (state === 'blocked')
-    return { state, causes: [lackOf(wanted, problem?.reason)(`There is no certificate for ${host}`, remedy)] }
+    return {
+      state,
+      causes: [lackOf(wanted, problem?.reason)('certificate-missing', `There is no certificate for ${host}`, remedy)],
+    }
   const notAfterMs = Date.parse(notAfter ?? '')
   const issuer = readCertificate(textIn(ifThere(world.tlsSecret(namespace, secret)), 'tls.crt'))?.issuer
   const facts = { state, issuer, notAfterMs, renewAtMs: Date.parse(renewAt ?? '') }
   if (state === 'expired')
-    return { ...facts, causes: [broken(`The certificate for ${host} expired on ${dayText(notAfterMs)}`, remedy)] }
+    return {
+      ...facts,
+      causes: [broken('certificate-expired', `The certificate for ${host} expired on ${dayText(notAfterMs)}`, remedy)],
+    }
   return {
     ...facts,
     causes:
@@ -81,12 +89,18 @@ export const standsFor = (name: string, host: string): boolean => name === host 
 
 function held(secret: Secret, host: string, nowMs: number): Certificate {
   const { name, namespace } = secret.metadata
-  const remedy = `Put another one into the Secret: kubectl create secret tls ${name} -n ${namespace} --cert FILE --key FILE --dry-run=client -o yaml | kubectl apply -f -`
+  const remedy = `Replace it: kubectl create secret tls ${name} -n ${namespace} --cert FILE --key FILE --dry-run=client -o yaml | kubectl apply -f -`
   const facts = readCertificate(textIn(secret, 'tls.crt'))
   if (facts === undefined || !textIn(secret, 'tls.key').includes('PRIVATE KEY-----')) {
     return {
       state: 'blocked',
-      causes: [broken(`The Secret ${name} has no PEM certificate and key under tls.crt and tls.key`, remedy)],
+      causes: [
+        broken(
+          'certificate-invalid',
+          `The Secret ${name} has no PEM certificate and key under tls.crt and tls.key`,
+          remedy,
+        ),
+      ],
     }
   }
   const { hosts, issuer, notBeforeMs, notAfterMs } = facts
@@ -98,12 +112,20 @@ function held(secret: Secret, host: string, nowMs: number): Certificate {
     causes,
   })
   if (host !== '' && !hosts.some((one) => standsFor(one, host)))
-    return stands('blocked', broken(`${which} is for ${listed(hosts) || 'no DNS name'}, not for ${host}`, remedy))
-  if (notAfterMs <= nowMs) return stands('expired', broken(`${which} expired on ${dayText(notAfterMs)}`, remedy))
+    return stands(
+      'blocked',
+      broken('certificate-invalid', `${which} is for ${listed(hosts) || 'no DNS name'}, not for ${host}`, remedy),
+    )
+  if (notAfterMs <= nowMs)
+    return stands('expired', broken('certificate-expired', `${which} expired on ${dayText(notAfterMs)}`, remedy))
   if (notBeforeMs > nowMs)
     return stands(
       'blocked',
-      broken(`${which} is not valid before ${new Date(notBeforeMs).toISOString()}`, 'Are the clocks right?'),
+      broken(
+        'certificate-invalid',
+        `${which} is not valid before ${new Date(notBeforeMs).toISOString()}`,
+        'Check the clocks.',
+      ),
     )
   const isExpiring = notAfterMs - nowMs < (notAfterMs - notBeforeMs) * expiringShare
   return isExpiring ? stands('valid', expiring(`${which} expires on ${dayText(notAfterMs)}`, remedy)) : stands('valid')
@@ -121,13 +143,19 @@ function missingSecret({ owner, host }: TlsHost, name: string, hasAccount: boole
   const what = `There is no certificate for ${host || 'its hosts'}: the Secret ${name} does not exist`
   const leftTo = whyLeftAlone(owner.metadata)
   if (hasAccount && leftTo === undefined && host !== '')
-    return { state: 'ordering', causes: [waiting(`The certificate for ${host} has not been ordered yet`)] }
-  const byHand = 'Make it with `kubectl create secret tls`.'
+    return {
+      state: 'ordering',
+      causes: [waiting('certificate-pending', `The certificate for ${host} has not been ordered yet`)],
+    }
+  const byHand = 'Create it with `kubectl create secret tls`.'
   const remedy =
     leftTo === 'cert-manager'
-      ? `Its annotations leave that to cert-manager: does it run? \`kubectl describe certificate ${name}\` says more.`
+      ? `Its annotations leave that to cert-manager: check that it is running. \`kubectl describe certificate ${name}\` says more.`
       : byHand
-  return { state: 'blocked', causes: [broken(what, leftTo === undefined ? `${accountRemedy} Or: ${byHand}` : remedy)] }
+  return {
+    state: 'blocked',
+    causes: [broken('certificate-missing', what, leftTo === undefined ? `${accountRemedy} Or: ${byHand}` : remedy)],
+  }
 }
 
 /** The certificate that is shown for a host. */
@@ -146,7 +174,13 @@ export function certificateOf(wanted: TlsHost, world: World): Certificate {
   if (told !== undefined)
     return {
       state: 'blocked',
-      causes: [lackOf(wanted, told.reason)(`The certificate for ${host} cannot be had`, told.message)],
+      causes: [
+        lackOf(wanted, told.reason)(
+          'certificate-missing',
+          `The certificate for ${host} cannot be issued`,
+          told.message,
+        ),
+      ],
     }
   if (secret === 'hidden') return { state: 'unknown', causes: [] }
   return named === undefined

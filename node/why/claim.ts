@@ -1,5 +1,6 @@
 // Why a volume claim cannot be used: its class, its volume, the Node that has the volume, or the Pods that keep it from
 // going; and what is wrong with its copies. Pure.
+import { broken, note, waiting } from '../base/findings.ts'
 import type { PersistentVolumeClaim, Pod } from '../objects/generated/core-v1.ts'
 import type { StorageClass } from '../objects/generated/storage-v1.ts'
 import { isPodTerminal } from '../objects/pods/lifecycle.ts'
@@ -9,7 +10,7 @@ import { defaultClassOf, ownProvisioner, ownRefusal } from '../objects/volumes/c
 import { ageWords, newestCopy, progressOf, requestOf } from '../copies/api.ts'
 import { classNameOf, homeOf, isDelayed, selectedNodeOf } from '../objects/volumes/matching.ts'
 import { copyCauses } from './volumes/copies.ts'
-import { broken, hasLasted, note, subjectOf, waiting } from './answer.ts'
+import { hasLasted, subjectOf } from './answer.ts'
 import type { Answer, Cause } from './answer.ts'
 import { ownVolumeOf } from './claim-data.ts'
 import { finalizerCauses } from './deletion.ts'
@@ -21,7 +22,7 @@ import { listed } from './words.ts'
 import { ifThere } from './world.ts'
 import type { World } from './world.ts'
 
-const anew = 'The class of a claim cannot be changed: delete it, and make it anew'
+const anew = 'The class of a claim cannot be changed: delete and recreate it'
 
 function usersOf({ metadata: { namespace = '', name } }: PersistentVolumeClaim, world: World): readonly Pod[] {
   return (world.list(kinds.pods, namespace) ?? []).filter(
@@ -36,7 +37,7 @@ function missingClass(name: string, classes: readonly StorageClass[] | undefined
       ? []
       : [`The cluster has ${listed(classes.map(({ metadata }) => metadata.name ?? ''))}.`]
   const remedy = `${anew} without storageClassName${usual === undefined ? '' : `, which gives it ${usual}`}. Or create a StorageClass of that name.`
-  return { ...broken(`Its StorageClass "${name}" does not exist`, remedy), figures }
+  return { ...broken('storage-class-missing', `Its StorageClass "${name}" does not exist`, remedy), figures }
 }
 
 function pendingCause(claim: PersistentVolumeClaim, world: World): Cause {
@@ -45,13 +46,15 @@ function pendingCause(claim: PersistentVolumeClaim, world: World): Cause {
   const said = world.warningOf(claim)?.message
   if (wantedVolume !== '')
     return broken(
+      'claim-unbound',
       `It is not bound to the PersistentVolume ${wantedVolume} that it names`,
       said ?? 'Create that volume, with at least the size and the access modes of the claim.',
     )
   if (name === '')
     return broken(
+      'claim-unbound',
       'It has no StorageClass, and no free PersistentVolume fits it',
-      'Create a volume with its size and access modes, or make the claim anew with a storageClassName.',
+      'Create a volume with its size and access modes, or recreate the claim with a storageClassName.',
     )
   const classes = world.list(kinds.storageClasses)
   const own = classes?.find(({ metadata }) => metadata.name === name)
@@ -61,17 +64,19 @@ function pendingCause(claim: PersistentVolumeClaim, world: World): Cause {
   const refusal = own?.provisioner === ownProvisioner ? ownRefusal(claim) : undefined
   if (refusal !== undefined)
     return broken(
-      `Its volume cannot be made: ${refusal}`,
-      'That cannot be changed in a claim: delete it, and make it anew.',
+      'provisioning-failed',
+      `Its volume cannot be created: ${refusal}`,
+      'That cannot be changed in a claim: delete and recreate it.',
     )
-  if (said !== undefined) return broken(`Its volume has not been made: ${said}`)
+  if (said !== undefined) return broken('provisioning-failed', `Its volume has not been created: ${said}`)
   if ((own === undefined || isDelayed(own)) && selectedNodeOf(claim) === undefined)
-    return note('It gets its volume when a Pod that uses it has a Node')
+    return note('claim-pending', 'It gets its volume when a Pod that uses it has a Node')
   if (!hasLasted(claim.metadata.creationTimestamp, longestUnreadyMs, world.nowMs))
-    return waiting('Its volume is being made')
+    return waiting('claim-pending', 'Its volume is being created')
   return broken(
-    `The provisioner ${own?.provisioner ?? `of ${name}`} has not made its volume`,
-    `Does that provisioner run? ${anew} if you want another one.`,
+    'provisioning-failed',
+    `The provisioner ${own?.provisioner ?? `of ${name}`} has not created its volume`,
+    `Check that it is running. ${anew} if you want another one.`,
   )
 }
 
@@ -86,12 +91,12 @@ function homeCauses({ metadata, spec }: PersistentVolumeClaim, world: World): re
   const copy = newestCopy(volume)
   const otherwise =
     copy === undefined
-      ? `To give up the data and begin empty elsewhere: shoal volume abandon ${key}`
+      ? `To give up the data and start empty elsewhere: shoal volume abandon ${key}`
       : `Or start on another one from the copy of ${ageWords(copy.at, world.nowMs)} ago: \`shoal volume recover ${key}\``
-  const remedy = `Bring that machine back. ${otherwise}`
+  const remedy = `Bring that node back. ${otherwise}`
   return [
     {
-      ...broken(`Its volume lies on the Node ${home}, which is gone`, remedy),
+      ...broken('volume-node-lost', `Its volume is on the Node ${home}, which is gone`, remedy),
       behind: node === 'missing' ? [] : [whyNode(node, world)],
     },
   ]
@@ -106,15 +111,16 @@ function causesOf(claim: PersistentVolumeClaim, world: World): readonly Cause[] 
   if (claim.status?.phase === 'Lost')
     return [
       broken(
+        'volume-lost',
         `Its PersistentVolume ${claim.spec?.volumeName} is gone`,
-        'Restore the volume from a backup, or delete the claim and make it anew, empty.',
+        'Restore the volume from a backup, or recreate the claim to start empty.',
       ),
     ]
   if (requestOf(claim) !== undefined)
     return [
       {
-        ...waiting('It gets another volume'),
-        figures: [progressOf(claim)?.message ?? 'That has just been asked for.'],
+        ...waiting('volume-replacing', 'Its volume is being replaced'),
+        figures: [progressOf(claim)?.message ?? 'That was just requested.'],
       },
     ]
   return claim.status?.phase === 'Bound' ? homeCauses(claim, world) : [pendingCause(claim, world)]

@@ -1,5 +1,6 @@
 // Why an object that was deleted is still there: its finalizers, who takes each off, and how to do without them. Pure.
 // Source: Kubernetes documentation, "Finalizers".
+import { broken, waiting } from '../base/findings.ts'
 import { cleanupFinalizer, foregroundFinalizer, orphanFinalizer } from '../objects/finalizers.ts'
 import { claimProtection, folderFinalizer, volumeProtection } from '../objects/volumes/annotations.ts'
 import { hasLasted, subjectOf } from './answer.ts'
@@ -12,13 +13,13 @@ import type { World } from './world.ts'
 
 /** Finalizers that the cluster takes off by itself, and when. Nobody should be told to remove these. */
 const ownFinalizers: ReadonlyMap<string, string> = new Map([
-  [claimProtection, 'It goes when no Pod uses it any more.'],
-  [volumeProtection, 'It goes when its claim is deleted.'],
-  [folderFinalizer, 'It goes when the peer that has its folder has removed that.'],
-  [foregroundFinalizer, 'It goes when all that it owns is gone.'],
-  [orphanFinalizer, 'It goes when nothing names it as its owner any more.'],
-  [cleanupFinalizer, 'It goes when all objects of its kind are gone.'],
-  ['batch.kubernetes.io/job-tracking', 'It goes when its Job has counted it.'],
+  [claimProtection, 'It is deleted when no Pod uses it any more.'],
+  [volumeProtection, 'It is deleted when its claim is deleted.'],
+  [folderFinalizer, 'It is deleted when its node has removed its folder.'],
+  [foregroundFinalizer, 'It is deleted when all that it owns is gone.'],
+  [orphanFinalizer, 'It is deleted when nothing names it as its owner any more.'],
+  [cleanupFinalizer, 'It is deleted when all objects of its kind are gone.'],
+  ['batch.kubernetes.io/job-tracking', 'It is deleted when its Job has counted it.'],
 ])
 
 /** A name as a shell takes it: names of roles may hold nearly anything. */
@@ -28,19 +29,14 @@ const quoted = (name: string): string => (/^[\w.:/-]+$/.test(name) ? name : `'${
 export function finalizerCauses(kind: Kind, { metadata }: Item, nowMs: number): readonly Cause[] {
   const { deletionTimestamp, finalizers = [], name = '', namespace } = metadata
   if (deletionTimestamp === undefined || finalizers.length === 0) return []
-  const level = hasLasted(deletionTimestamp, longestDeletionMs, nowMs) ? 'broken' : 'waiting'
+  const found = hasLasted(deletionTimestamp, longestDeletionMs, nowMs) ? broken : waiting
   const what = `It is being deleted and waits for the ${finalizers.length === 1 ? 'finalizer' : 'finalizers'} ${listed(finalizers)}`
   const foreign = finalizers.findIndex((one) => !ownFinalizers.has(one))
-  if (foreign < 0) return [{ level, what, remedy: finalizers.map((one) => ownFinalizers.get(one)).join(' ') }]
+  if (foreign < 0) return [found('finalizer-pending', what, finalizers.map((one) => ownFinalizers.get(one)).join(' '))]
   const target = `${quoted(`${fullResource(kind)}/${name}`)}${namespace === undefined ? '' : ` -n ${namespace}`}`
   const patch = `kubectl patch ${target} --type json -p '[{"op":"remove","path":"/metadata/finalizers/${foreign}"}]'`
-  return [
-    {
-      level,
-      what,
-      remedy: `The program that put ${finalizers[foreign]} there has to take it off: does it run? To go on without its clean-up: ${patch}`,
-    },
-  ]
+  const remedy = `Check that the controller of ${finalizers[foreign]} is running. To skip its cleanup: ${patch}`
+  return [found('finalizer-pending', what, remedy)]
 }
 
 /** Of an object of which nothing else is known. */

@@ -1,7 +1,8 @@
 // The objects on which a daemon's loop has recently thrown an unexpected exception, from their events. Pure.
 import { exceptionReason, exceptionRemedy, exceptionShownMs, oneLine } from '../base/exceptions.ts'
+import { broken } from '../base/findings.ts'
 import type { Event } from '../objects/generated/core-v1.ts'
-import { type Answer, broken, type Cause, hasLasted, type Subject } from './answer.ts'
+import { type Answer, type Cause, hasLasted, type Subject } from './answer.ts'
 import { type Item, type Kind, kinds } from './kinds.ts'
 import type { World } from './world.ts'
 
@@ -11,7 +12,10 @@ const isCurrent = ({ reason, source, lastTimestamp }: Event, nowMs: number): boo
 /** Every machine may hit the same exception; it is told once. */
 function causesOf(events: readonly Event[]): readonly Cause[] {
   const machines = new Map(events.map(({ message = '', source }) => [message, source?.host]))
-  return [...machines].map(([message, machine]) => broken(oneLine(`${message} (on ${machine})`), exceptionRemedy))
+  return [...machines].map(([message, machine]) => ({
+    ...broken('internal-error', oneLine(`${message} (on ${machine})`), exceptionRemedy),
+    summary: `Internal error on ${machine}`,
+  }))
 }
 
 /** The answer about an object, with its exceptions first. */

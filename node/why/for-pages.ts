@@ -1,5 +1,5 @@
 // What the dashboard asks of the explanations. Browsers get this file, with all that it imports, as one module. Pure.
-import { levelOf, rootCause } from './answer.ts'
+import { severityOf, rootCause } from './answer.ts'
 import { whyClaim } from './claim.ts'
 import { kinds } from './kinds.ts'
 import { whyService } from './service.ts'
@@ -25,10 +25,10 @@ export type ListName = keyof typeof lists
 
 /** Of the objects of a list that are broken the root cause, by `Kind/namespace/name`. */
 export function troublesOf(list: ListName, world: World): ReadonlyMap<string, string> {
-  const broken = lists[list](world).filter(({ causes }) => levelOf(causes) === 'broken')
+  const broken = lists[list](world).filter(({ causes }) => severityOf(causes) === 'broken')
   return new Map(
     broken.flatMap(({ subject, alike = [], causes }) => {
-      const what = rootCause(causes)?.what ?? ''
+      const what = rootCause(causes)?.cause ?? ''
       return [subject, ...alike].map(
         ({ kind, namespace, name }) => [`${kind.kind}/${namespace}/${name}`, what] as const,
       )

@@ -1,11 +1,12 @@
 // Why a Gateway or one of its routes is not served. Gateway API has controllers write that into the status, so it is
 // read there: that holds for Gateways of other controllers too. Certificates and the Services behind the rules are
 // added. Pure.
+import { broken, note, waiting } from '../base/findings.ts'
 import { commonHosts } from '../ingress/model/gateway/hostnames.ts'
 import { admitsNamespace, ownGatewayClass } from '../ingress/model/gateway/names.ts'
 import type { Gateway, Listener, ListenerSet, ParentReference } from '../ingress/model/gateway/types.ts'
 import type { Condition } from '../objects/generated/meta-v1.ts'
-import { broken, hasLasted, isWell, leadingTo, note, subjectOf, waiting } from './answer.ts'
+import { hasLasted, isWell, leadingTo, subjectOf } from './answer.ts'
 import type { Answer, Cause } from './answer.ts'
 import { backendCauses, peerReports } from './backend.ts'
 import type { Backend } from './backend.ts'
@@ -75,7 +76,12 @@ function listenerCauses(entrance: Entrance, world: World): readonly Cause[] {
   // What the status says of a certificate that is not there adds nothing to why it is not.
   if (!isWell({ causes })) return causes
   const conditions = gateway.status?.listeners?.find((one) => one.name === name)?.conditions ?? []
-  return [...faultsIn(conditions).map((fault) => broken(`Its listener ${name} on port ${port}: ${fault}`)), ...causes]
+  return [
+    ...faultsIn(conditions).map((fault) =>
+      broken('listener-invalid', `Its listener ${name} on port ${port}: ${fault}`),
+    ),
+    ...causes,
+  ]
 }
 
 /** Parents of other kinds, such as the Services of a mesh, count as hidden. */
@@ -92,10 +98,11 @@ function parentOf(
 function untakenCause(child: Item, parent: ParentReference, world: World): Cause {
   const { kind = 'Gateway', namespace = child.metadata.namespace ?? '', name } = parent
   if (parentOf(child, parent, world) !== 'missing')
-    return lateOrWaiting(child, world)(`The ${kind} ${name} has not taken it`)
+    return lateOrWaiting(child, world)('route-not-accepted', `The ${kind} ${name} has not accepted it`)
   return broken(
+    'gateway-missing',
     `There is no ${kind} ${name} in the namespace ${namespace}`,
-    'Make it, or correct the name and the namespace of the parent.',
+    'Create it, or correct the name and the namespace of the parent.',
   )
 }
 
@@ -105,17 +112,20 @@ const summingUp = ['ListenersNotValid', 'ListenersNotResolved', 'Invalid']
 function ownCauses(gateway: Parent, world: World): readonly Cause[] {
   const { conditions = [] } = gateway.status ?? {}
   if (conditions.some(({ reason }) => reason !== 'Pending')) {
-    return faultsIn(conditions.filter(({ reason }) => !summingUp.includes(reason))).map((fault) => broken(fault))
+    return faultsIn(conditions.filter(({ reason }) => !summingUp.includes(reason))).map((fault) =>
+      broken('gateway-invalid', fault),
+    )
   }
   if (isSet(gateway)) return [untakenCause(gateway, gateway.spec.parentRef, world)]
   const name = gateway.spec.gatewayClassName
   const remedy = `Set spec.gatewayClassName to ${ownGatewayClass}.`
   if (world.get(kinds.gatewayClasses, '', name) === 'missing')
-    return [broken(`Nobody serves it: there is no GatewayClass ${name}`, remedy)]
+    return [broken('class-not-served', `No controller serves it: there is no GatewayClass ${name}`, remedy)]
   return [
     lateOrWaiting(gateway, world)(
-      `The controller of its class ${name} has not looked at it`,
-      name === ownGatewayClass ? '' : `Does that controller run? Or: ${remedy}`,
+      'class-not-served',
+      `The controller of its class ${name} has not processed it`,
+      name === ownGatewayClass ? '' : `Check that it is running. Or: ${remedy}`,
     ),
   ]
 }
@@ -136,7 +146,7 @@ function whyEntrances(gateway: Parent, entrances: readonly Entrance[], world: Wo
   const well = `It has ${counted(entrances.length, 'listener')} at ${where}${routes === 0 ? ', and no route' : ''}.`
   return {
     subject: subjectOf(kindOf(gateway), gateway),
-    causes: [...new Map(all.map((cause) => [cause.what, cause])).values()],
+    causes: [...new Map(all.map((one) => [one.cause, one])).values()],
     well,
   }
 }
@@ -194,7 +204,9 @@ function parentCauses(route: Route, parent: ParentReference, world: World): read
   const conditions = route.status?.parents?.find(({ parentRef }) => keyOf(parentRef) === keyOf(parent))?.conditions
   // Services that are missing are told with the other backends.
   if (conditions !== undefined)
-    return faultsIn(conditions.filter(({ reason }) => reason !== 'BackendNotFound')).map((fault) => broken(fault))
+    return faultsIn(conditions.filter(({ reason }) => reason !== 'BackendNotFound')).map((fault) =>
+      broken('route-not-accepted', fault),
+    )
   return [untakenCause(route, parent, world)]
 }
 
@@ -219,14 +231,18 @@ export function routeCauses(
     metadata: { namespace: own = '' },
     spec: { parentRefs = [] },
   } = route
-  if (parentRefs.length === 0) return [broken('It names no Gateway', 'Name one in spec.parentRefs.')]
+  if (parentRefs.length === 0) return [broken('gateway-missing', 'It names no Gateway', 'Name one in spec.parentRefs.')]
   const gateways = [...Map.groupBy(entrances, ({ gateway }) => gateway)].map(([gateway, its]) =>
     whyEntrances(gateway, its, world),
   )
   const ofGateways = gateways.flatMap((answer) =>
     isWell(answer)
       ? answer.causes
-      : [leadingTo(`It is reached through the ${answer.subject.kind.kind} ${answer.subject.name}`, [answer])],
+      : [
+          leadingTo('gateway-failing', `It is reached through the ${answer.subject.kind.kind} ${answer.subject.name}`, [
+            answer,
+          ]),
+        ],
   )
   const requests = servedBy(route, entrances)
   const protocol = route.kind === kinds.udpRoutes.kind ? 'UDP' : 'TCP'
@@ -245,7 +261,9 @@ export function routeCauses(
     ...ofGateways,
     ...parentRefs.flatMap((parent) => parentCauses(route, parent, world)),
     ...backendCauses(backends, world),
-    ...unseen.map(({ kind = 'Gateway', name }) => note(`Its ${kind} ${name} was not looked at: you may not read it`)),
+    ...unseen.map(({ kind = 'Gateway', name }) =>
+      note('not-permitted', `Its ${kind} ${name} was not checked: you may not read it`),
+    ),
   ]
 }
 

@@ -1,6 +1,7 @@
 // Why an Ingress is not served: its class, its hosts, its certificates, its annotations, and the Services behind its
 // rules. What the proxy makes of these is decided in node/ingress/model/ingress and node/ingress/model/hosts, and only
 // put into words here. Pure.
+import { broken, note, waiting } from '../base/findings.ts'
 import type { Ingress, IngressBackend } from '../objects/generated/networking-v1.ts'
 import { hostClaims } from '../ingress/model/hosts/all-claims.ts'
 import { claimsOfIngress, sharedHostsAnnotation } from '../ingress/model/hosts/ingress-claims.ts'
@@ -16,7 +17,7 @@ import {
 import { hostsOf, pathsOf } from '../ingress/model/ingress/rules.ts'
 import type { IngressPath } from '../ingress/model/ingress/rules.ts'
 import { classOf, isOwnIngress, ownIngressClass } from '../objects/services/ingress-class.ts'
-import { broken, hasLasted, note, subjectOf, waiting } from './answer.ts'
+import { hasLasted, subjectOf } from './answer.ts'
 import type { Answer, Cause } from './answer.ts'
 import { backendCauses, peerReports } from './backend.ts'
 import type { Backend } from './backend.ts'
@@ -88,19 +89,32 @@ function classCauses(ingress: Ingress, world: World): { readonly isOwn: boolean;
     const remedy =
       classes === undefined && name !== undefined
         ? `Does anything serve its class ${name}? ${ownRemedy}.`
-        : 'Is a peer Ready? `shoal status` tells.'
-    return { isOwn: true, causes: [isLate ? broken('It has no address', remedy) : waiting('It has no address yet')] }
+        : 'Check with `shoal status` that a node is Ready.'
+    return {
+      isOwn: true,
+      causes: [
+        isLate
+          ? broken('address-missing', 'It has no address', remedy)
+          : waiting('address-missing', 'It has no address yet'),
+      ],
+    }
   }
   const controller = classes.find(({ metadata }) => metadata.name === name)?.spec?.controller
   if (hasAddress)
     return {
       isOwn: false,
-      causes: [note(`It is served by ${controller ?? 'another proxy'}, of which Shoal knows nothing`)],
+      causes: [note('class-foreign', `It is served by ${controller ?? 'another proxy'}, which Shoal cannot check`)],
     }
   if (name === undefined)
     return {
       isOwn: false,
-      causes: [broken('Nobody serves it: it names no class, and that of Shoal is not the default', `${ownRemedy}.`)],
+      causes: [
+        broken(
+          'class-not-served',
+          'No controller serves it: it names no class, and Shoal is not the default',
+          `${ownRemedy}.`,
+        ),
+      ],
     }
   const what =
     controller === undefined
@@ -110,7 +124,8 @@ function classCauses(ingress: Ingress, world: World): { readonly isOwn: boolean;
     isOwn: false,
     causes: [
       broken(
-        `Nobody serves it: ${what}`,
+        'class-not-served',
+        `No controller serves it: ${what}`,
         `${ownRemedy}, or have Shoal serve that class too: shoal ingress --also-serve ${name}`,
       ),
     ],
@@ -124,13 +139,13 @@ function takenCauses(ingress: Ingress, hosts: ReadonlySet<string>, world: World)
       .eventsOf(ingress)
       .filter(({ reason }) => reason === 'HostTaken')
       .slice(-1)
-      .map(({ message = '' }) => broken(message))
+      .map(({ message = '' }) => broken('host-taken', message))
   const wanted = claimsOfIngress(ingress, world.list(kinds.ingressClasses) ?? []).filter(({ host }) => hosts.has(host))
   const taken = wanted.flatMap((claim) => {
     const keeper = claims.keeperOf(claim)
     if (keeper === undefined) return []
     const remedy = `Choose another host, or have ${keeper.namespace} share it by the annotation ${sharedHostsAnnotation}: ${claim.namespace}.`
-    return [[claim.host, broken(takenText(claim, keeper), remedy)] as const]
+    return [[claim.host, broken('host-taken', takenText(claim, keeper), remedy)] as const]
   })
   return [...new Map(taken).values()]
 }
@@ -141,7 +156,7 @@ function annotationCauses(ingress: Ingress, hosts: ReadonlySet<string>, world: W
   const isHidden = secretsOfAnnotations(ingress, classes).some((name) => world.secret(namespace, name) === 'hidden')
   const secret = isHidden ? undefined : (name: string) => ifThere(world.secret(namespace, name))
   const own = objectionsTo(ingress, { classes, secret }).map((one) =>
-    (one.closes === 'nothing' ? note : broken)(objectionText(one)),
+    (one.closes === 'nothing' ? note : broken)('annotation-invalid', objectionText(one)),
   )
   const neighbours = (world.list(kinds.ingresses, namespace) ?? []).filter(
     (other) => other.metadata.uid !== uid && hostsOf(other).some((host) => hosts.has(host)),
@@ -150,7 +165,9 @@ function annotationCauses(ingress: Ingress, hosts: ReadonlySet<string>, world: W
     .filter((other) => classes.length === 0 || isOwnIngress(other, classes))
     .flatMap((other) => {
       const closing = objectionsTo(other, { classes }).filter(({ closes }) => closes === 'hosts')
-      return closing.map((one) => broken(`The Ingress ${other.metadata.name} has the same host. ${objectionText(one)}`))
+      return closing.map((one) =>
+        broken('annotation-invalid', `The Ingress ${other.metadata.name} has the same host. ${objectionText(one)}`),
+      )
     })
   // Browsers do not load RE2, so the controller's word is taken.
   const isRefused = (text: string): boolean =>
@@ -161,7 +178,7 @@ function annotationCauses(ingress: Ingress, hosts: ReadonlySet<string>, world: W
     ...patternsOf(ingress, classes)
       .map(patternText)
       .filter(isRefused)
-      .map((text) => broken(text)),
+      .map((text) => broken('path-invalid', text)),
   ]
 }
 
@@ -202,7 +219,7 @@ export function ruleCauses(
   })
   const ofResources =
     isOwn && backends.length < rules.length
-      ? [broken('A backend is a resource and not a Service', 'Name a Service instead.')]
+      ? [broken('backend-missing', 'A backend is a resource and not a Service', 'Name a Service instead.')]
       : []
   return [
     ...finalizerCauses(kinds.ingresses, ingress, world.nowMs),

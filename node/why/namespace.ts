@@ -1,8 +1,9 @@
 // What is in trouble in a namespace, or which objects keep one from being deleted; and the same of the whole cluster.
 // Pure.
 // Source: Kubernetes API reference, NamespaceStatus: its conditions name kinds and finalizers, but no objects.
+import { broken, waiting } from '../base/findings.ts'
 import type { Namespace } from '../objects/generated/core-v1.ts'
-import { broken, hasLasted, leadingTo, subjectOf, waiting } from './answer.ts'
+import { hasLasted, leadingTo, subjectOf } from './answer.ts'
 import type { Answer, Cause } from './answer.ts'
 import { whyClaim } from './claim.ts'
 import { whyAny } from './deletion.ts'
@@ -46,20 +47,24 @@ function deletionCauses(namespace: Namespace, world: World): readonly Cause[] {
     const count = remaining.reduce((sum, [, , objects]) => sum + Number(objects), 0)
     const left = `${counted(count, 'object')} (${listed(resources)})`
     const figures = behind.length > 0 ? [] : [messageOf(namespace, 'NamespaceFinalizersRemaining') ?? []].flat()
-    causes.push({ ...cause(`${deleting}, and waits for ${left}`), figures, behind })
+    causes.push({ ...cause('namespace-terminating', `${deleting}, and waits for ${left}`), figures, behind })
   }
   const unknown = messageOf(namespace, 'NamespaceDeletionDiscoveryFailure')
   if (unknown !== undefined)
     causes.push(
       cause(
+        'namespace-terminating',
         `${deleting}, and not all kinds can be listed: ${unknown}`,
-        '`kubectl get apiservices` shows the one that is not available: mend it, or delete it.',
+        '`kubectl get apiservices` shows the one that is not available: fix or delete it.',
       ),
     )
   const refused = messageOf(namespace, 'NamespaceDeletionContentFailure')
-  if (refused !== undefined) causes.push(cause(`${deleting}. ${refused}`, 'Does a webhook refuse the deletion?'))
+  if (refused !== undefined)
+    causes.push(
+      cause('namespace-terminating', `${deleting}. ${refused}`, 'Check whether a webhook refuses the deletion.'),
+    )
   causes.push(...whyAny(kinds.namespaces, namespace, world).causes)
-  return causes.length > 0 ? causes : [cause(deleting)]
+  return causes.length > 0 ? causes : [cause('namespace-terminating', deleting)]
 }
 
 /** What is in trouble in a namespace, of which only the name is needed. */
@@ -71,7 +76,8 @@ export function whyContent(name: string, world: World): Answer {
       ? []
       : [
           leadingTo(
-            `${counted(troubles.length, 'object')} in it ${troubles.length === 1 ? 'is' : 'are'} not well`,
+            'namespace-failing',
+            `${counted(troubles.length, 'object')} in it ${troubles.length === 1 ? 'is' : 'are'} unhealthy`,
             troubles,
           ),
         ]

@@ -1,10 +1,11 @@
 // Why a Node does not take Pods, or does not run them. Pure. Source: Kubernetes documentation, "Node Status".
+import { broken, note } from '../base/findings.ts'
 import type { Node } from '../objects/generated/core-v1.ts'
 import { isPodTerminal } from '../objects/pods/lifecycle.ts'
 import { shortagesOf } from '../objects/pods/node-shortages.ts'
 import { amountsOf, podRequests } from '../objects/pods/requests.ts'
 import { isShutDown } from '../objects/pods/shutdown.ts'
-import { about, broken, note, subjectOf } from './answer.ts'
+import { subjectOf } from './answer.ts'
 import type { Answer, Cause } from './answer.ts'
 import { finalizerCauses } from './deletion.ts'
 import { kinds } from './kinds.ts'
@@ -14,10 +15,7 @@ import type { World } from './world.ts'
 function readyCauses(node: Node, nowMs: number): readonly Cause[] {
   if (isShutDown(node))
     return [
-      broken(
-        'Its machine was told to reboot or to power off, and is not back yet',
-        'Wait for it, or switch it on: all comes back by itself.',
-      ),
+      broken('node-shut-down', 'It was rebooted or powered off, and is not back yet', 'Wait for it, or switch it on.'),
     ]
   const ready = node.status?.conditions?.find(({ type }) => type === 'Ready')
   if (ready?.status === 'True') return []
@@ -25,14 +23,16 @@ function readyCauses(node: Node, nowMs: number): readonly Cause[] {
   if (ready?.status === 'False')
     return [
       broken(
+        'node-not-ready',
         `It has not been Ready${since}: ${ready.message ?? ready.reason ?? ''}`,
-        'Run `shoal doctor` on that machine.',
+        'Run `shoal doctor` on that node.',
       ),
     ]
   return [
     broken(
-      `It has not been heard of${since}`,
-      'Is the machine on, and does Shoal run there? `shoal status` on another peer shows who reaches it.',
+      'node-unreachable',
+      `It has been unreachable${since}`,
+      'Check that it is on and that Shoal is running, or run `shoal doctor`.',
     ),
   ]
 }
@@ -44,25 +44,29 @@ export function whyNode(node: Node, world: World): Answer {
     spec,
     status,
   } = node
-  const pressed = shortagesOf(node).map(({ of, what, remedy }) => about(of, broken(what.replace(/^i/, 'I'), remedy)))
   const hasNoNetwork =
     status?.conditions?.some(({ type, status: is }) => type === 'NetworkUnavailable' && is === 'True') === true
-  const unconnected = hasNoNetwork ? [broken('Its network is not set up', 'Run `shoal doctor` on that machine.')] : []
+  const unconnected = hasNoNetwork
+    ? [broken('pod-network-down', 'Its network is not set up', 'Run `shoal doctor` on that node.')]
+    : []
   const cordoned =
     spec?.unschedulable === true
-      ? [note('It is cordoned, and takes no new Pods', `\`kubectl uncordon ${name}\` opens it again.`)]
+      ? [note('node-cordoned', 'It is cordoned, and takes no new Pods', `\`kubectl uncordon ${name}\` opens it again.`)]
       : []
   // Those of Kubernetes say what the conditions have said.
   const taints = (spec?.taints ?? []).filter(
     ({ key, effect }) => !key.startsWith('node.kubernetes.io/') && effect !== 'PreferNoSchedule',
   )
   const tainted = taints.map(({ key, value = '', effect }) =>
-    note(`It takes only Pods that tolerate the taint ${key}${value === '' ? '' : `=${value}`}:${effect}`),
+    note(
+      'node-tainted',
+      `It takes only Pods that tolerate the taint ${key}${value === '' ? '' : `=${value}`}:${effect}`,
+    ),
   )
   const causes = [
     ...finalizerCauses(kinds.nodes, node, world.nowMs),
     ...readyCauses(node, world.nowMs),
-    ...pressed,
+    ...shortagesOf(node),
     ...unconnected,
     ...cordoned,
     ...tainted,

@@ -1,17 +1,19 @@
 // Why no Node takes a Pod. The scheduler has decided that, and its words are read here and given their numbers: what
 // the Pod asks for and what is free, which labels, taints and ports are meant. Pure.
+import { broken } from '../base/findings.ts'
 import type { Node, Pod } from '../objects/generated/core-v1.ts'
 import { isPodTerminal } from '../objects/pods/lifecycle.ts'
 import { allowsNode } from '../objects/pods/node-match.ts'
 import { amountsOf, podRequests } from '../objects/pods/requests.ts'
 import { taintNotReady, taintUnreachable, taintUnschedulable, untoleratedTaint } from '../objects/pods/tolerations.ts'
-import { placingRemedy } from '../objects/pods/placing-remedies.ts'
-import { broken } from './answer.ts'
+import { ownRejections, placingRemedy } from '../objects/pods/placing-remedies.ts'
 import type { Cause } from './answer.ts'
 import { kinds } from './kinds.ts'
 import { amountText, counted, firstLines, labelsText } from './words.ts'
 import { oncePerWorld } from './world.ts'
 import type { World } from './world.ts'
+
+const unschedulable = (what: string, remedy: string): Cause => broken('pod-unschedulable', what, remedy)
 
 /** Why some Nodes were passed over. */
 interface Rejection {
@@ -71,16 +73,19 @@ function roomFor(pod: Pod, resource: string, world: World): readonly Room[] {
 function shortage(pod: Pod, resource: string, nodes: number, world: World): Cause {
   const wanted = podRequests(pod).get(resource) ?? 0
   const text = (amount: number): string => amountText(resource, amount)
-  const asks = `it asks for ${text(wanted)} ${resource === 'cpu' ? 'CPU' : `of ${resource}`}`
+  const asks = `it requests ${text(wanted)} ${resource === 'cpu' ? 'CPU' : `of ${resource}`}`
   const rooms = roomFor(pod, resource, world).filter(({ free }) => free < wanted)
   const [best] = rooms
   if (best === undefined)
-    return broken(`${asks}, which is more than is free on ${counted(nodes, 'Node')}`, placingRemedy('Insufficient '))
+    return unschedulable(
+      `${asks}, which is more than is free on ${counted(nodes, 'Node')}`,
+      placingRemedy('Insufficient '),
+    )
   const figures = firstLines(rooms.map(({ node, all, free }) => `${node}: ${text(free)} free of ${text(all)}`))
   const isTooLarge = rooms.every(({ all }) => all < wanted)
-  const less = best.free === 0 ? 'Do without it' : `Ask for at most ${text(best.free)}`
-  const remedy = `${less} in resources.requests, ${isTooLarge ? 'or add a machine that has that much' : 'stop something else, or add a machine'}.`
-  return { level: 'broken', what: `${asks}, and the most that is free is ${text(best.free)}`, figures, remedy }
+  const less = best.free === 0 ? 'Do without it' : `Request at most ${text(best.free)}`
+  const remedy = `${less} in resources.requests, ${isTooLarge ? 'or add a node that has that much' : 'stop something else, or add a node'}.`
+  return { ...unschedulable(`${asks}, and the most that is free is ${text(best.free)}`, remedy), figures }
 }
 
 const nodesAre = (nodes: number): string => counted(nodes, 'Node is', 'Nodes are')
@@ -100,29 +105,30 @@ function causeOf(pod: Pod, { nodes, reason }: Rejection, world: World): Cause {
   const [, resource] = /^Insufficient (.+)$/.exec(reason) ?? []
   if (resource !== undefined) return shortage(pod, resource, nodes, world)
   const [, taint, value = ''] = /untolerated taint \{(.+): (.*)\}/.exec(reason) ?? []
-  if (taint === taintUnreachable || taint === taintNotReady || reason.includes('suspected'))
-    return broken(`${nodesAre(nodes)} not Ready`, '`shoal why` without a name says which, and why.')
+  if (taint === taintUnreachable || taint === taintNotReady || reason === ownRejections.suspected)
+    return unschedulable(`${nodesAre(nodes)} not Ready`, '`shoal why` without a name says which, and why.')
   if (taint === taintUnschedulable || reason.includes('unschedulable'))
-    return broken(`${nodesAre(nodes)} cordoned`, '`kubectl uncordon NAME` opens a Node again.')
+    return unschedulable(`${nodesAre(nodes)} cordoned`, '`kubectl uncordon NAME` opens a Node again.')
   const remedy = placingRemedy(reason)
   if (taint !== undefined)
-    return broken(
+    return unschedulable(
       `${nodesHave(nodes)} the taint ${taint}${value === '' ? '' : `=${value}`}, which it does not tolerate`,
       remedy,
     )
   if (reason.includes('node affinity/selector'))
-    return broken(
-      `it wants ${labelsWanted(pod)}, which ${counted(nodes, 'Node lacks', 'Nodes lack')}`,
+    return unschedulable(
+      `it requires ${labelsWanted(pod)}, which ${counted(nodes, 'Node lacks', 'Nodes lack')}`,
       'Change its nodeSelector or affinity, or label a Node.',
     )
-  if (reason === 'Too many pods') return broken(`${nodesHave(nodes)} as many Pods as a Node may have`, remedy)
-  if (!reason.includes('free ports')) return broken(reason.replace(/^node\(s\)|^node/, counted(nodes, 'Node')), remedy)
+  if (reason === 'Too many pods') return unschedulable(`${nodesHave(nodes)} as many Pods as a Node may have`, remedy)
+  if (!reason.includes('free ports'))
+    return unschedulable(reason.replace(/^node\(s\)|^node/, counted(nodes, 'Node')), remedy)
   const ports = (pod.spec?.containers ?? [])
     .flatMap((container) => container.ports ?? [])
     .flatMap(({ hostPort }) => hostPort ?? [])
-  return broken(
+  return unschedulable(
     `its host port ${ports.join(' or ')} is taken on ${counted(nodes, 'Node')}`,
-    'Choose another hostPort, do without one, or add a machine.',
+    'Choose another hostPort, do without one, or add a node.',
   )
 }
 
@@ -134,12 +140,12 @@ export function placementCauses(pod: Pod, message: string, world: World): readon
   const rejections = rejectionsIn(message)
   if (rejections.length === 0) {
     const said = message.replace(/^0\/\d+ nodes are available: /, '').replace(/\.? preemption: .*/s, '')
-    return [broken(`No Node can take it: ${said}`, placingRemedy(said))]
+    return [unschedulable(`No Node can take it: ${said}`, placingRemedy(said))]
   }
   const isShort = ({ reason }: Rejection): number => Number(reason.startsWith('Insufficient'))
   const causes = rejections.toSorted((a, b) => isShort(b) - isShort(a)).map((one) => causeOf(pod, one, world))
-  return causes.map((cause, at) => ({
-    ...cause,
-    what: `${at === 0 ? 'No Node can take it:' : 'Besides,'} ${cause.what}`,
+  return causes.map((one, at) => ({
+    ...one,
+    cause: `${at === 0 ? 'No Node can take it:' : 'Besides,'} ${one.cause}`,
   }))
 }

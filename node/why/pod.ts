@@ -1,12 +1,13 @@
 // Why Pods do not run: what each says of itself (pods/why.ts), and behind that its claims, the room on Nodes, and its
 // own Node. Pods that fail in the same way are explained once. Pure.
+import { broken, waiting } from '../base/findings.ts'
 import type { ContainerStatus, Pod } from '../objects/generated/core-v1.ts'
 import { hostPorts } from '../objects/pods/host-ports.ts'
 import { isPodActive, isPodReady, isPodTerminal, podCondition } from '../objects/pods/lifecycle.ts'
 import { oneOffLabel } from '../objects/pods/projects.ts'
 import { whyPod as ownCauses } from '../objects/pods/why.ts'
 import { claimsOf } from '../objects/volumes/claims.ts'
-import { broken, hasLasted, isWell, leadingTo, subjectOf, waiting } from './answer.ts'
+import { hasLasted, isWell, leadingTo, subjectOf } from './answer.ts'
 import type { Answer, Cause } from './answer.ts'
 import { whyClaimUnusable } from './claim.ts'
 import { finalizerCauses } from './deletion.ts'
@@ -39,11 +40,11 @@ function claimCauses(pod: Pod, world: World): readonly Cause[] {
     if (claim === 'missing')
       return [
         isEphemeral
-          ? waiting(`Its volume claim ${name} is being made`)
-          : broken(`Its volume claim ${name} does not exist`, 'Create it, or correct claimName.'),
+          ? waiting('claim-pending', `Its volume claim ${name} is being created`)
+          : broken('claim-missing', `Its volume claim ${name} does not exist`, 'Create it, or correct claimName.'),
       ]
     const answer = whyClaimUnusable(claim, world)
-    return isWell(answer) ? [] : [leadingTo(`It waits for its volume claim ${name}`, [answer])]
+    return isWell(answer) ? [] : [leadingTo('claim-failing', `It waits for its volume claim ${name}`, [answer])]
   })
 }
 
@@ -52,9 +53,10 @@ function nodeCauses({ spec }: Pod, world: World): readonly Cause[] {
   const name = spec?.nodeName
   const node = name === undefined ? 'hidden' : world.get(kinds.nodes, '', name)
   if (node === 'hidden') return []
-  if (node === 'missing') return [broken(`Its Node ${name} does not exist`, 'Correct nodeName, or leave it out.')]
+  if (node === 'missing')
+    return [broken('node-missing', `Its Node ${name} does not exist`, 'Correct nodeName, or leave it out.')]
   const isReady = node.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') === true
-  return isReady ? [] : [leadingTo(`Its Node ${name} is not Ready`, [whyNode(node, world)])]
+  return isReady ? [] : [leadingTo('node-failing', `Its Node ${name} is not Ready`, [whyNode(node, world)])]
 }
 
 function unplacedCauses(pod: Pod, world: World): readonly Cause[] {
@@ -62,8 +64,9 @@ function unplacedCauses(pod: Pod, world: World): readonly Cause[] {
   if (gates.length > 0)
     return [
       waiting(
+        'pod-unscheduled',
         `It is held by the scheduling gate ${listed(gates)}`,
-        'Whatever put it into spec.schedulingGates has to take it out.',
+        'The controller that added the gate has to remove it.',
       ),
     ]
   const claims = claimCauses(pod, world)
@@ -72,15 +75,17 @@ function unplacedCauses(pod: Pod, world: World): readonly Cause[] {
   if (refusal?.status === 'False') {
     const isLasting = hasLasted(refusal.lastTransitionTime, longestSettlingMs, world.nowMs)
     return placementCauses(pod, refusal.message ?? '', world).map((cause) =>
-      isLasting ? cause : { ...cause, level: 'waiting' },
+      isLasting ? cause : { ...cause, severity: 'waiting' },
     )
   }
   const { schedulerName = 'default-scheduler' } = pod.spec ?? {}
-  if (schedulerName === 'default-scheduler') return [waiting('The scheduler has not looked at it yet')]
+  if (schedulerName === 'default-scheduler')
+    return [waiting('pod-unscheduled', 'The scheduler has not processed it yet')]
   return [
     waiting(
+      'pod-unscheduled',
       `It waits for the scheduler ${schedulerName}`,
-      'Does that scheduler run? Without schedulerName the cluster places the Pod itself.',
+      'Check that it is running. Without schedulerName the cluster places the Pod itself.',
     ),
   ]
 }
@@ -100,7 +105,7 @@ function placedCauses(pod: Pod, world: World): readonly Cause[] {
   if (ofClaims.length > 0) return ofClaims
   if (ofNode.length > 0) return ofNode
   const causes = own()
-  if (isWell({ causes })) return [waiting('It starts; nothing is known to hold it up.'), ...causes]
+  if (isWell({ causes })) return [waiting('pod-starting', 'It is starting, with no known problem.'), ...causes]
   const hasRun = causes.some(({ container }) => container !== undefined)
   return hasRun ? [...causes, ...egressNotes(pod, world)] : causes
 }
@@ -121,7 +126,7 @@ function causesOf(pod: Pod, world: World): readonly Cause[] {
     pod.spec?.nodeName === undefined && pod.metadata.deletionTimestamp === undefined && !isPodTerminal(pod)
   const causes = isUnplaced ? unplacedCauses(pod, world) : placedCauses(pod, world)
   return isOverdue(pod, world.nowMs)
-    ? causes.map((cause) => (cause.level === 'waiting' ? { ...cause, level: 'broken' } : cause))
+    ? causes.map((cause) => (cause.severity === 'waiting' ? { ...cause, severity: 'broken' } : cause))
     : causes
 }
 
@@ -132,7 +137,7 @@ const hostPortCauses = (pod: Pod, world: World): readonly Cause[] =>
 export const whyPod = (pod: Pod, world: World): Answer => ({
   subject: subjectOf(kinds.pods, pod),
   causes: [...hostPortCauses(pod, world), ...causesOf(pod, world)],
-  well: isPodTerminal(pod) ? 'It has done its work.' : 'It is Ready.',
+  well: isPodTerminal(pod) ? 'It has completed.' : 'It is Ready.',
 })
 
 /** Whether a Pod is worth an explanation, by its status alone. */
@@ -181,6 +186,6 @@ export function whyPods(pods: readonly Pod[], world: World): readonly Answer[] {
       ? []
       : [{ ...whyPod(first, world), alike: others.map((pod) => subjectOf(kinds.pods, pod)) }]
   })
-  const isBroken = ({ causes }: Answer): number => Number(causes.some(({ level }) => level === 'broken'))
+  const isBroken = ({ causes }: Answer): number => Number(causes.some(({ severity }) => severity === 'broken'))
   return answers.filter((answer) => !isWell(answer)).sort((a, b) => isBroken(b) - isBroken(a))
 }

@@ -1,13 +1,13 @@
 // Whether network policies keep requests from a Pod's port. Who sends them is not known, so this finds ports that are
 // closed to all, or to the proxy, and senders that a rule names and that may not send. Pure.
 // Source: Kubernetes documentation, "Network Policies"; docs/services.md for where the proxy's requests come from.
+import { broken, note } from '../base/findings.ts'
 import { addressRange, overlaps } from '../objects/address-ranges.ts'
 import type { Node, Pod } from '../objects/generated/core-v1.ts'
 import type { NetworkPolicy, NetworkPolicyIngressRule, NetworkPolicyPeer } from '../objects/generated/networking-v1.ts'
 import { selects } from '../objects/pods/label-match.ts'
 import { isPodActive } from '../objects/pods/lifecycle.ts'
 import { rangesOf } from '../objects/services/policy-ports.ts'
-import { broken, note } from './answer.ts'
 import type { Cause } from './answer.ts'
 import { kinds } from './kinds.ts'
 import type { Item } from './kinds.ts'
@@ -108,8 +108,10 @@ function egressCauses(
   const isClosed =
     barred.length === senders.length && named.length === peers.length && rules.every(({ from = [] }) => from.length > 0)
   const which = namesOf(barred.flatMap((sender) => barring(sender, pod, port, world)))
-  const what = `Port ${port.number} of its Pods is open to ${namesOf(barred)}, but the NetworkPolicy ${which} lets nothing out from there to it`
-  return [(isClosed ? broken : note)(what, `Add an egress rule for port ${port.number} of these Pods.`)]
+  const what = `Port ${port.number} of its Pods is open to ${namesOf(barred)}, but the NetworkPolicy ${which} blocks their egress to it`
+  return [
+    (isClosed ? broken : note)('policy-egress', what, `Add an egress rule for port ${port.number} of these Pods.`),
+  ]
 }
 
 /** What may explain why a Pod fails: it cannot reach all that it may need. */
@@ -120,6 +122,7 @@ export function egressNotes(pod: Pod, world: World): readonly Cause[] {
   const where = rules.length === 0 ? 'nowhere' : 'only where its egress rules say'
   return [
     note(
+      'policy-egress',
       `The NetworkPolicy ${namesOf(policies)} lets it connect ${where}`,
       'If it waits for a database or another site, add an egress rule for that.',
     ),
@@ -135,16 +138,24 @@ export function policyCauses(pod: Pod, port: PodPort, isProxied: boolean, world:
   if (rules.length === 0)
     return [
       broken(
+        'policy-ingress',
         `Port ${port.number} of its Pods is closed by ${which}`,
         `Add an ingress rule for port ${port.number}: policies name the port of the Pod, not that of the Service.`,
       ),
     ]
   const ofEgress = isProxied ? [] : egressCauses(rules, pod, port, world)
   if (ofEgress.length > 0 || rules.some(({ from = [] }) => from.length === 0)) return ofEgress
-  if (!isProxied) return [note(`Port ${port.number} of its Pods is open only to those that ${which} names`)]
+  if (!isProxied)
+    return [note('policy-ingress', `Port ${port.number} of its Pods is open only to those that ${which} names`)]
   const nodes = world.list(kinds.nodes)
   // What comes from a Pod's own machine is always let in.
   if (nodes?.length === 1 || rules.some((rule) => admitsPeers(rule, nodes))) return []
-  const remedy = `Requests through the proxy come from the peers, and no selector means those. Add an ingress rule for port ${port.number} without \`from\`, or with an ipBlock.`
-  return [broken(`Port ${port.number} of its Pods is closed to the proxies of other peers by ${which}`, remedy)]
+  const remedy = `Requests through the proxy come from the nodes, which no selector matches. Add an ingress rule for port ${port.number} without \`from\`, or with an ipBlock.`
+  return [
+    broken(
+      'policy-ingress',
+      `Port ${port.number} of its Pods is closed to the proxies of other nodes by ${which}`,
+      remedy,
+    ),
+  ]
 }

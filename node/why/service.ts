@@ -1,5 +1,6 @@
 // Why a Service does not answer: its address, its selector, its Pods, their ports, and the policies before them. Which
 // endpoints it has is read from its EndpointSlices, as the proxies do. Pure.
+import { broken, note, waiting } from '../base/findings.ts'
 import type { ContainerPort, Pod, PodTemplateSpec, Service, ServicePort } from '../objects/generated/core-v1.ts'
 import type { EndpointSlice } from '../objects/generated/discovery-v1.ts'
 import { containsLabels } from '../objects/pods/label-match.ts'
@@ -8,7 +9,7 @@ import { isOfProject } from '../objects/pods/projects.ts'
 import { endpointsIn, serviceNameLabel } from '../objects/services/endpoints.ts'
 import { servesEveryPort } from '../objects/services/every-port.ts'
 import { isOnPeers } from '../objects/services/on-peers.ts'
-import { broken, hasLasted, isWell, leadingTo, note, subjectOf, waiting } from './answer.ts'
+import { hasLasted, isWell, leadingTo, subjectOf } from './answer.ts'
 import type { Answer, Cause } from './answer.ts'
 import { finalizerCauses } from './deletion.ts'
 import { kinds } from './kinds.ts'
@@ -54,17 +55,19 @@ function addressCauses(service: Service, world: World): readonly Cause[] {
   const { metadata, spec, status } = service
   if (isOnPeers(service)) return takenPortCauses(service, world)
   if (spec?.type !== 'LoadBalancer' || (status?.loadBalancer?.ingress ?? []).length > 0) return []
-  const what = 'It has no outside address'
+  const what = 'It has no external address'
   const said = world.warningOf(service)?.message
-  if (said !== undefined) return [broken(what, said)]
-  if (!hasLasted(metadata.creationTimestamp, longestSettlingMs, world.nowMs)) return [waiting(`${what} yet`)]
+  if (said !== undefined) return [broken('address-missing', what, said)]
+  if (!hasLasted(metadata.creationTimestamp, longestSettlingMs, world.nowMs))
+    return [waiting('address-missing', `${what} yet`)]
   const balancer = spec.loadBalancerClass
   return [
     broken(
+      'address-missing',
       what,
       balancer === undefined
-        ? 'Make an AddressPool that has a free address.'
-        : `Does the load balancer of the class ${balancer} run?`,
+        ? 'Create an AddressPool with a free address.'
+        : `Check that the load balancer of the class ${balancer} is running.`,
     ),
   ]
 }
@@ -83,11 +86,18 @@ function noPodCause(service: Service, selector: Labels, world: World): Cause {
     ...makers(kinds.daemonSets, whyDaemonSet),
   ]
   const behind = [...lasting, ...makers(kinds.jobs, whyJob)]
-  if (!behind.every(isWell)) return leadingTo(what, behind)
-  if (lasting.length > 0) return { ...broken(what, 'Scale its workload up.'), behind }
-  if (behind.length > 0) return { ...note('It has Pods only while its Job runs'), behind }
+  if (!behind.every(isWell)) return leadingTo('service-no-pods', what, behind)
+  if (lasting.length > 0) {
+    const isStopped = lasting.some(({ causes }) => causes.some(({ code }) => code === 'workload-stopped'))
+    return { ...broken('service-stopped', what, isStopped ? '' : 'Scale its workload up.'), behind }
+  }
+  if (behind.length > 0) return { ...note('service-no-pods', 'It has Pods only while its Job runs'), behind }
   if (isOfProject(service))
-    return broken(what, 'A deployment was interrupted, or the workload was deleted. Run `shoal deploy` again.')
+    return broken(
+      'service-no-pods',
+      what,
+      'A deployment was interrupted, or the workload was deleted. Run `shoal deploy` again.',
+    )
   const misses = (world.list(kinds.pods, namespace) ?? [])
     .filter(isPodActive)
     .flatMap(({ metadata: { name, labels = {} } }) => {
@@ -98,7 +108,7 @@ function noPodCause(service: Service, selector: Labels, world: World): Cause {
     misses.length > 0
       ? 'Correct the selector of the Service, or the labels in the template of those Pods.'
       : `Start Pods with these labels in the namespace ${namespace}, or correct the selector.`
-  return { ...broken(what, remedy), figures: firstLines(misses) }
+  return { ...broken('service-no-pods', what, remedy), figures: firstLines(misses) }
 }
 
 function declaredPorts({ spec }: Pod): readonly ContainerPort[] {
@@ -139,15 +149,23 @@ function portCauses({ service, ports }: Asked, pods: readonly Pod[]): readonly C
       if (typeof target === 'string') {
         const remedy = `Set targetPort to ${number}, or give a port of the container the name ${target}.`
         return [
-          { ...broken(`No Pod has a port named "${target}", to which its port ${port.port} leads`, remedy), figures },
+          {
+            ...broken(
+              'target-port-missing',
+              `No Pod has a port named "${target}", to which its port ${port.port} leads`,
+              remedy,
+            ),
+            figures,
+          },
         ]
       }
       // Numbers need not be declared. But Pods that declare others, and none that the Service means, will hardly listen
       // there.
       if (declared.length === 0 || pods.some((pod) => isProbed(target, pod))) return []
-      const level = (service.spec?.ports ?? []).some(isMet) ? 'note' : 'broken'
+      const found = (service.spec?.ports ?? []).some(isMet) ? note : broken
       const remedy = `Set targetPort to ${number}. If the program does listen on ${target}, add that to the ports of its container.`
-      return [{ level, what: `No Pod declares port ${target}, to which its port ${port.port} leads`, figures, remedy }]
+      const what = `No Pod declares port ${target}, to which its port ${port.port} leads`
+      return [{ ...found('target-port-missing', what, remedy), figures }]
     })
 }
 
@@ -162,17 +180,19 @@ function policiesBefore({ ports, isProxied }: Asked, pod: Pod, world: World): re
 function podCauses({ ports, slices }: Asked, pods: readonly Pod[], world: World): readonly Cause[] {
   const failing = whyPods(pods, world)
   const failingCount = failing.reduce((sum, { alike = [] }) => sum + 1 + alike.length, 0)
-  const all = pods.length === 1 ? 'Its only Pod is not well' : `None of its ${pods.length} Pods is well`
-  if (failing.length > 0 && (failingCount === pods.length || !pods.some(isPodReady))) return [leadingTo(all, failing)]
+  const all = pods.length === 1 ? 'Its only Pod is unhealthy' : `None of its ${pods.length} Pods is healthy`
+  if (failing.length > 0 && (failingCount === pods.length || !pods.some(isPodReady)))
+    return [leadingTo('pods-failing', all, failing)]
   const isEmpty = slices !== undefined && readyEndpoints(slices, ports[0]) === 0
   const some = {
     ...note(
-      `${failingCount} of its ${pods.length} Pods ${failingCount === 1 ? 'is' : 'are'} not well, and the others get its requests`,
+      'pods-failing',
+      `${failingCount} of its ${pods.length} Pods ${failingCount === 1 ? 'is' : 'are'} unhealthy, and the others get its requests`,
     ),
     behind: failing,
   }
   return [
-    ...(isEmpty ? [waiting('Its Pods are not yet among its endpoints')] : []),
+    ...(isEmpty ? [waiting('service-no-endpoints', 'Its Pods are not yet among its endpoints')] : []),
     ...(failing.length === 0 ? [] : [some]),
   ]
 }
@@ -191,11 +211,11 @@ function endpointCauses(asked: Asked, world: World): readonly Cause[] {
   if (type === 'ExternalName') return []
   if (Object.keys(selector).length === 0) {
     if (slices === undefined || readyEndpoints(slices, ports[0]) > 0) return []
-    const remedy = `Give it a selector, or make an EndpointSlice with the label ${serviceNameLabel}=${name}.`
-    return [(isProxied ? broken : note)('It has no selector, and nobody has given it endpoints', remedy)]
+    const remedy = `Give it a selector, or create an EndpointSlice with the label ${serviceNameLabel}=${name}.`
+    return [(isProxied ? broken : note)('service-no-endpoints', 'It has no selector and no endpoints', remedy)]
   }
   const pods = world.labelled(kinds.pods, namespace, selector)?.filter(isPodActive)
-  if (pods === undefined) return [note('You may not read its Pods')]
+  if (pods === undefined) return [note('not-permitted', 'You may not read its Pods')]
   const [first] = pods
   if (first === undefined) return [noPodCause(asked.service, selector, world)]
   const ofPorts = portCauses(asked, pods)

@@ -1,9 +1,10 @@
 // Names data that was set aside when its claim got another volume, until a person takes it back or discards it. Pure.
+import { about, waiting } from '../base/findings.ts'
 import type { PersistentVolume, PersistentVolumeClaim } from '../objects/generated/core-v1.ts'
 import { homeOf } from '../objects/volumes/matching.ts'
 import { isSetAside } from '../objects/volumes/set-aside.ts'
 import { ageWords, progressOf, setAsideAt, setAsideOf } from '../copies/api.ts'
-import { about, subjectOf, waiting } from './answer.ts'
+import { subjectOf } from './answer.ts'
 import type { Answer, Cause } from './answer.ts'
 import { whyAny } from './deletion.ts'
 import { kinds } from './kinds.ts'
@@ -33,19 +34,19 @@ function causeOf(volume: PersistentVolume, world: World): Cause {
     `To save what is in it: \`shoal volume backup ${name} FILE\``,
   ]
   const what = `Data of ${claim} was set aside ${age} ago, and waits for your decision`
-  return { ...waiting(what, `Once you do not need it: \`shoal volume discard ${name}\``), figures }
+  return { ...waiting('volume-set-aside', what, `Once you do not need it: \`shoal volume discard ${name}\``), figures }
 }
 
 /** A cause for each volume that the claim has set aside. It also says if a copy took that volume's place. */
 export function setAsideCauses(claim: PersistentVolumeClaim, world: World): readonly Cause[] {
   return setAsideOf(claim, undecidedVolumes(world)).map((aside) => {
-    const cause = about(`set aside ${aside.metadata.name}`, causeOf(aside, world))
+    const found = about(`set aside ${aside.metadata.name}`, causeOf(aside, world))
     const volume = ifThere(world.get(kinds.volumes, '', claim.spec?.volumeName ?? ''))
-    if (volume === undefined || !isRecoveryOf(aside, volume)) return cause
+    if (volume === undefined || !isRecoveryOf(aside, volume)) return found
     const recovered = `It was recovered from a copy onto ${homeOf(volume)}, and lacks what was written on ${homeOf(aside)} after that copy`
     const progress = progressOf(claim)
     const outcome = progress?.state === 'done' ? [progress.message] : []
-    return { ...cause, what: `${recovered}. ${cause.what}`, figures: [...outcome, ...(cause.figures ?? [])] }
+    return { ...found, cause: `${recovered}. ${found.cause}`, figures: [...outcome, ...(found.figures ?? [])] }
   })
 }
 

@@ -4,7 +4,7 @@ import type { Job } from '../objects/generated/batch-v1.ts'
 import type { Pod } from '../objects/generated/core-v1.ts'
 import { controllerOf } from '../objects/pods/owners.ts'
 import { isPodTerminal } from '../objects/pods/lifecycle.ts'
-import { isWell, levelOf } from './answer.ts'
+import { isWell, severityOf } from './answer.ts'
 import type { Answer, Subject } from './answer.ts'
 import { whyClaim } from './claim.ts'
 import { routeKinds, whyGateway, whyRoute } from './gateway.ts'
@@ -24,10 +24,10 @@ const keyOf = ({ kind, namespace, name }: Subject): string => `${kind.kind}/${na
 export function withoutRepeats(answers: readonly Answer[]): readonly Answer[] {
   const told = new Set<string>()
   const shortened = (answer: Answer): Answer => {
-    const keys = answer.causes.map(({ what }) => `${keyOf(answer.subject)} ${what}`)
+    const keys = answer.causes.map(({ cause }) => `${keyOf(answer.subject)} ${cause}`)
     if (keys.length > 0 && keys.every((key) => told.has(key))) return { ...answer, isTold: true }
     for (const one of [answer.subject, ...(answer.alike ?? [])])
-      for (const { what } of answer.causes) told.add(`${keyOf(one)} ${what}`)
+      for (const { cause } of answer.causes) told.add(`${keyOf(one)} ${cause}`)
     return {
       ...answer,
       causes: answer.causes.map((cause) =>
@@ -35,7 +35,7 @@ export function withoutRepeats(answers: readonly Answer[]): readonly Answer[] {
       ),
     }
   }
-  const isBroken = ({ causes }: Answer): number => Number(levelOf(causes) === 'broken')
+  const isBroken = ({ causes }: Answer): number => Number(severityOf(causes) === 'broken')
   const sorted = answers.filter((answer) => !isWell(answer)).sort((a, b) => isBroken(b) - isBroken(a))
   return sorted.map(shortened).filter(({ isTold }) => isTold !== true)
 }

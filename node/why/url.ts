@@ -2,10 +2,11 @@
 // link by link: name, address, certificate, route, the Service behind it, and the answer. The first broken link ends
 // the chain. Pure.
 import { isNoRoute } from '../acme/model/no-route.ts'
+import { broken, note } from '../base/findings.ts'
 import type { Service } from '../objects/generated/core-v1.ts'
 import { readyAddresses } from '../objects/node-address.ts'
 import { isOnPeers } from '../objects/services/on-peers.ts'
-import { broken, isWell, leadingTo, note } from './answer.ts'
+import { isWell, leadingTo } from './answer.ts'
 import type { Cause } from './answer.ts'
 import { accountRemedy } from './certificate.ts'
 import { addressesOf } from './ingress.ts'
@@ -90,7 +91,7 @@ function strangersIn({ attempts }: Visit, world: World): readonly string[] {
 }
 
 const recordRemedy = (host: string, world: World): string =>
-  `Have a DNS record for ${host} lead to ${listed(servingAddresses(world)) || 'the addresses of the peers'}.`
+  `Have a DNS record for ${host} lead to ${listed(servingAddresses(world)) || 'the addresses of the nodes'}.`
 
 function nameLink(visit: Visit, world: World): Link {
   const {
@@ -104,6 +105,7 @@ function nameLink(visit: Visit, world: World): Link {
     return {
       causes: [
         broken(
+          'url-not-resolved',
           `The name ${host} has no address in DNS`,
           `${recordRemedy(host, world)} A new record may take some minutes to be seen.`,
         ),
@@ -113,6 +115,7 @@ function nameLink(visit: Visit, world: World): Link {
     return {
       causes: [
         broken(
+          'url-not-resolved',
           `The name ${host} cannot be looked up (${lookupFailure})`,
           'Does this machine reach its DNS server, and do the name servers of the domain answer?',
         ),
@@ -121,6 +124,7 @@ function nameLink(visit: Visit, world: World): Link {
   const addresses = attempts.map(({ address }) => address)
   if (addresses.includes(host)) return { causes: [] }
   const ownName = note(
+    'url-not-checked',
     `${host} is this machine's own name in /etc/hosts, so its public DNS record was not checked`,
     'Run this command on another machine to see what visitors get.',
   )
@@ -129,7 +133,7 @@ function nameLink(visit: Visit, world: World): Link {
     // A record of somebody else may still lead here, as through a CDN: the next links tell.
     causes: [
       ...(addresses.includes(ownNameAddress) ? [ownName] : []),
-      ...ofRecords.map(({ what, remedy }) => note(what, remedy)),
+      ...ofRecords.map(({ code, cause, remedy }) => note(code, cause, remedy)),
     ],
   }
 }
@@ -140,6 +144,7 @@ function unreached({ address, failure }: Attempt, visit: Visit, world: World): C
   const outcome = code === 'ECONNREFUSED' ? 'refuses connections' : `does not answer (${code})`
   if (strangersIn(visit, world).includes(address)) {
     return broken(
+      'url-foreign-address',
       `${address} ${outcome} on port ${port}, and is not an address of the cluster`,
       `${recordRemedy(host, world)} If it is a router, have it forward port ${port} there. Many routers do so only for outside clients, so also try from another network.`,
     )
@@ -148,10 +153,15 @@ function unreached({ address, failure }: Attempt, visit: Visit, world: World): C
   const what = `${address}${node === undefined ? '' : ` (${node})`} ${outcome} on port ${port}`
   if (code === 'ECONNREFUSED')
     return broken(
+      'url-unreachable',
       what,
-      'Peers open a port while an Ingress, a Gateway or a Service asks for it; guests open none for sites. `shoal doctor` on that machine says more.',
+      'Nodes open a port while an Ingress, a Gateway or a Service asks for it; guests open none for sites. `shoal doctor` on that node says more.',
     )
-  return broken(what, `Is the machine on, and does its firewall, and that of its provider, let port ${port} in?`)
+  return broken(
+    'url-unreachable',
+    what,
+    `Check that the node is on, and that its firewall and its provider's allow port ${port}.`,
+  )
 }
 
 function addressLink(visit: Visit, world: World): Link {
@@ -161,7 +171,9 @@ function addressLink(visit: Visit, world: World): Link {
     if (!isNoRoute(attempt.address, attempt.failure?.code ?? '')) return unreached(attempt, visit, world)
     const untried = `${attempt.address} was not tried: this machine has no route to it`
     const isAnyTried = visit.attempts.some(({ address, failure }) => !isNoRoute(address, failure?.code ?? ''))
-    return isAnyTried ? note(untried) : broken(untried, 'The site may work for others. Try from another network.')
+    return isAnyTried
+      ? note('url-not-checked', untried)
+      : broken('url-not-checked', untried, 'The site may work for others. Try from another network.')
   })
   return { holds: `Port ${visit.request.port} is open at ${listed(reached)}.`, causes }
 }
@@ -170,10 +182,11 @@ function addressLink(visit: Visit, world: World): Link {
 function certificateCauses(host: string, rule: Candidate): readonly Cause[] {
   const { state, causes } = rule.certificate()
   // What is a note of a site that is served by HTTP is the broken link of one that is asked for by HTTPS.
-  if (state === 'blocked') return causes.map((cause) => ({ ...cause, level: 'broken' }))
+  if (state === 'blocked') return causes.map((cause) => ({ ...cause, severity: 'broken' }))
   if (state !== 'none') return causes
   return [
     broken(
+      'certificate-missing',
       `There is no certificate for ${host}`,
       `${accountRemedy} Or name a Secret with one in the tls of the Ingress or the Gateway.`,
     ),
@@ -191,17 +204,20 @@ function certificateLink(visit: Visit, rule: Candidate, world: World): Link {
   const causes = certificateCauses(host, rule)
   if (refused === undefined && attempts.every(({ distrust }) => distrust === undefined)) {
     const until = state === 'valid' && notAfterMs !== undefined ? ` until ${dayText(notAfterMs)}` : ''
-    return { holds: `Its certificate is valid${until}.`, causes: causes.filter(({ level }) => level === 'note') }
+    return { holds: `Its certificate is valid${until}.`, causes: causes.filter(({ severity }) => severity === 'note') }
   }
   if (!isWell({ causes })) return { causes }
   if (refused !== undefined) {
-    const reports = rule.causes().filter(({ level }) => level === 'note')
+    const reports = rule.causes().filter(({ severity }) => severity === 'note')
     const remedy =
       strangersIn(visit, world).length > 0
         ? recordRemedy(host, world)
         : 'Does the key in the Secret belong to its certificate?'
     return {
-      causes: [broken(`${refused.address} does not agree on TLS (${refused.failure?.code})`, remedy), ...reports],
+      causes: [
+        broken('url-tls-failed', `${refused.address} fails the TLS handshake (${refused.failure?.code})`, remedy),
+        ...reports,
+      ],
     }
   }
   return {
@@ -221,7 +237,11 @@ function trustLink({ attempts }: Visit): Link {
     'Browsers will warn. Use a certificate of a public authority, with its whole chain in tls.crt, or have the clients trust yours.'
   return {
     causes: [
-      broken(`This machine does not trust the certificate that ${doubted.address} shows (${doubted.distrust})`, remedy),
+      broken(
+        'certificate-untrusted',
+        `This machine does not trust the certificate that ${doubted.address} shows (${doubted.distrust})`,
+        remedy,
+      ),
     ],
   }
 }
@@ -231,7 +251,7 @@ function noRule({ host, path, port }: Request, candidates: readonly Candidate[],
   if (first !== undefined) {
     const remedy = `Add a rule for it to the ${first.owner.kind.kind} ${first.owner.name} in the namespace ${first.owner.namespace}.`
     return {
-      ...broken(`No rule for ${host} matches the path ${path}`, remedy),
+      ...broken('url-no-route', `No rule for ${host} matches the path ${path}`, remedy),
       figures: [`There are rules for ${listed(candidates.map((one) => one.path))}.`],
     }
   }
@@ -241,18 +261,25 @@ function noRule({ host, path, port }: Request, candidates: readonly Candidate[],
     .flatMap((rule) => rule.host ?? [])
   const hosts = [...ofIngresses, ...world.surveyed(kinds.httpRoutes).flatMap(({ spec }) => spec.hostnames ?? [])]
   const what = `No Ingress and no route is for ${host}${hosts.includes(host) ? ` on port ${port}` : ''}`
-  const remedy = `Make one, as \`shoal deploy --host ${host}\` does, or correct the host in the one that you have.`
-  return { ...broken(what, remedy), figures: hosts.length === 0 ? [] : [`There are some for ${listed(hosts)}.`] }
+  const remedy = `Create one, as \`shoal deploy --host ${host}\` does, or correct the host in the one that you have.`
+  return {
+    ...broken('url-no-route', what, remedy),
+    figures: hosts.length === 0 ? [] : [`There are some for ${listed(hosts)}.`],
+  }
 }
 
 function routeLink(rule: Candidate): Link {
   const { owner, path, services } = rule
   const causes = rule.causes()
-  const to = services.length === 0 ? '' : ` to the Service ${listed(services)}, which is well`
+  const to = services.length === 0 ? '' : ` to the Service ${listed(services)}, which is healthy`
   if (isWell({ causes }))
     return { holds: `The ${owner.kind.kind} ${owner.namespace}/${owner.name} has the rule ${path}${to}.`, causes }
   return {
-    causes: [leadingTo(`It leads to the ${owner.kind.kind} ${owner.name}`, [{ subject: owner, causes, well: '' }])],
+    causes: [
+      leadingTo('route-failing', `It leads to the ${owner.kind.kind} ${owner.name}`, [
+        { subject: owner, causes, well: '' },
+      ]),
+    ],
   }
 }
 
@@ -260,17 +287,24 @@ function routeLink(rule: Candidate): Link {
 function statusCause(status: number, path: string): Cause | undefined {
   if (status === 404)
     return broken(
+      'url-error-status',
       'It answers 404, though a rule matches',
       `The program itself has nothing at ${path}, or expects the path rewritten.`,
     )
   if (status === 502)
     return broken(
+      'url-error-status',
       'It answers 502: its Pods are Ready, but refuse the connection or do not speak HTTP',
       'Does the program listen on the targetPort of the Service, and on 0.0.0.0 rather than localhost?',
     )
-  if (status === 504) return broken('It answers 504: its Pods take too long', 'Their logs may say why.')
+  if (status === 504)
+    return broken('url-error-status', 'It answers 504: its Pods take too long', 'Their logs may say why.')
   return status >= 500
-    ? broken(`It answers ${status}`, 'Nothing is wrong on the way there, so the logs of its Pods should say why.')
+    ? broken(
+        'url-error-status',
+        `It answers ${status}`,
+        'Nothing is wrong on the way there, so the logs of its Pods should say why.',
+      )
     : undefined
 }
 
@@ -283,15 +317,16 @@ function answerLink(visit: Visit, isOwnAddress: boolean, world: World): Link {
     if (failure?.at === 'answer')
       return [
         broken(
-          `${address} takes the connection, but gives no answer (${failure.code})`,
+          'url-no-response',
+          `${address} accepts the connection, but does not respond (${failure.code})`,
           'Does the program speak HTTP there? Its log may say more.',
         ),
       ]
     return status === undefined ? [] : (statusCause(status, path) ?? [])
   })
   const strangers = isOwnAddress ? [] : strangersIn(visit, world)
-  const doubt = `${listed(strangers)} is not an address of the cluster: unless it forwards requests there, this answer is somebody else's`
-  const doubts = strangers.length === 0 ? [] : [note(doubt, recordRemedy(host, world))]
+  const doubt = `${listed(strangers)} is not an address of the cluster: unless it forwards requests there, the response is from another server`
+  const doubts = strangers.length === 0 ? [] : [note('url-foreign-address', doubt, recordRemedy(host, world))]
   return {
     holds: `It answers ${listed(attempts.flatMap(({ status }) => status ?? []))}.`,
     causes: [...causes.slice(0, 1), ...doubts],
@@ -306,7 +341,10 @@ function* linksOf(visit: Visit, world: World): Generator<Link> {
     // A Service without endpoints refuses connections, so it is looked at first.
     const answer = whyService(service, world)
     const leads = `It leads to the Service ${answer.subject.namespace}/${answer.subject.name}`
-    yield { holds: `${leads}, which is well.`, causes: isWell(answer) ? [] : [leadingTo(leads, [answer])] }
+    yield {
+      holds: `${leads}, which is healthy.`,
+      causes: isWell(answer) ? [] : [leadingTo('backend-failing', leads, [answer])],
+    }
     yield addressLink(visit, world)
     yield answerLink(visit, !isOnPeers(service), world)
     yield trustLink(visit)

@@ -1,15 +1,17 @@
 // Why a workload does not have the Pods that it wants: they cannot be made, or they do not run. Of Jobs and CronJobs,
 // why they fail. Pure.
 import { compareTexts } from '../../protocol/base/text-order.ts'
+import { broken, note, quoting, waiting } from '../base/findings.ts'
 import type { DaemonSet, Deployment, ReplicaSet, StatefulSet } from '../objects/generated/apps-v1.ts'
 import type { CronJob, Job } from '../objects/generated/batch-v1.ts'
-import type { Pod } from '../objects/generated/core-v1.ts'
+import type { Pod, PodTemplateSpec } from '../objects/generated/core-v1.ts'
 import type { LabelSelector } from '../objects/generated/meta-v1.ts'
 import { selects } from '../objects/pods/label-match.ts'
 import { isPodActive, isPodReady, isPodTerminal } from '../objects/pods/lifecycle.ts'
+import { serviceLabel, stoppedKey } from '../objects/pods/projects.ts'
 import { isAwaited } from '../objects/pods/retention.ts'
 import { controllerOf } from '../objects/pods/owners.ts'
-import { broken, hasLasted, isWell, leadingTo, note, subjectOf, waiting } from './answer.ts'
+import { hasLasted, isWell, leadingTo, subjectOf } from './answer.ts'
 import type { Answer, Cause } from './answer.ts'
 import { finalizerCauses } from './deletion.ts'
 import { kinds } from './kinds.ts'
@@ -27,11 +29,13 @@ interface Condition {
 }
 
 interface Workload extends Item {
-  readonly spec?: { readonly selector?: LabelSelector | undefined } | undefined
+  readonly spec?:
+    | { readonly selector?: LabelSelector | undefined; readonly template?: PodTemplateSpec | undefined }
+    | undefined
   readonly status?: { readonly conditions?: readonly Condition[] | undefined } | undefined
 }
 
-const hiddenPods = note('You may not read its Pods')
+const hiddenPods = note('not-permitted', 'You may not read its Pods')
 
 const holding = ({ status }: Workload, type: string): Condition | undefined =>
   status?.conditions?.find((one) => one.type === type && one.status === 'True')
@@ -47,12 +51,12 @@ export const podsOf = (workload: Workload, world: World): readonly Pod[] | undef
   chosenBy(kinds.pods, workload, world)
 
 function refusalRemedy(message: string): string {
-  if (message.includes('exceeded quota')) return 'Raise that ResourceQuota, or ask for less.'
+  if (message.includes('exceeded quota')) return 'Raise that ResourceQuota, or request less.'
   if (message.includes('failed quota'))
-    return 'The ResourceQuota of the namespace wants these stated in resources of every container.'
+    return 'The ResourceQuota of the namespace requires these in the resources of every container.'
   if (message.includes('PodSecurity'))
     return 'Change the securityContext, or the label pod-security.kubernetes.io/enforce of the namespace.'
-  return /not found/.test(message) ? 'Create what is missing; the Pods are then made.' : 'Correct its template.'
+  return /not found/.test(message) ? 'Create what is missing; the Pods are then created.' : 'Correct its template.'
 }
 
 /** Why Pods that are wanted were not made. `makers` are those that would make them. */
@@ -61,9 +65,21 @@ function refusalOf(makers: readonly Workload[], world: World): Cause | undefined
     holding(maker, 'ReplicaFailure')?.message ??
     world.eventsOf(maker).findLast(({ reason }) => reason === 'FailedCreate')?.message
   const said = makers.map(saidBy).find((message) => message !== undefined)
-  return said === undefined
-    ? undefined
-    : broken(`It cannot make its Pods: ${said.replace(/^Error creating: /, '')}`, refusalRemedy(said))
+  if (said === undefined) return undefined
+  const refusal = broken('pods-refused', 'It cannot create its Pods', refusalRemedy(said))
+  return quoting(refusal, said.replace(/^Error creating: /, ''))
+}
+
+/** For a workload that wants no Pods, if `shoal stop` is the reason. */
+function stoppedNote({ metadata }: Item, template?: PodTemplateSpec): Cause | undefined {
+  const mark = metadata.annotations?.[stoppedKey] ?? template?.spec?.nodeSelector?.[stoppedKey]
+  if (mark === undefined) return undefined
+  const service = metadata.labels?.[serviceLabel] ?? metadata.name
+  return note(
+    'workload-stopped',
+    'It was stopped by `shoal stop`',
+    `Run \`shoal start ${service}\` in the project's folder.`,
+  )
 }
 
 /** Of a workload that keeps `wanted` Pods running. */
@@ -93,20 +109,23 @@ function whyLasting(
       ? ready
       : readyCount < active.length
         ? 'Its earlier Pods run, but a new one does not'
-        : 'Not all of its Pods are well'
+        : 'Not all of its Pods are healthy'
   const causes = [
     ...held,
     ...(refusal === undefined ? [] : [refusal]),
-    ...(failing.length === 0 ? [] : [leadingTo(summary, failing)]),
+    ...(failing.length === 0 ? [] : [leadingTo('pods-failing', summary, failing)]),
   ]
-  if (isShort && causes.length === 0) causes.push(waiting(`${ready}, and the others have not been made yet`))
+  const stopped = wanted === 0 ? stoppedNote(workload, workload.spec?.template) : undefined
+  if (stopped !== undefined) causes.push(stopped)
+  if (isShort && causes.length === 0)
+    causes.push(waiting('pods-pending', `${ready}, and the others have not been created yet`))
   return {
     subject,
     causes,
     well:
       wanted === 0 && active.length === 0
-        ? 'It wants no Pod: it is scaled to zero, or no Node fits it.'
-        : `All its Pods are well (${active.length}).`,
+        ? 'It has no Pods: it is scaled to zero, or no Node fits it.'
+        : `All its Pods are healthy (${active.length}).`,
   }
 }
 
@@ -122,11 +141,9 @@ export function whyDeployment(deployment: Deployment, world: World): Answer {
   const rollout = (verb: string): string => `\`kubectl rollout ${verb} deployment/${name} -n ${namespace}\``
   const isStalled = deployment.status?.conditions?.some(({ reason }) => reason === 'ProgressDeadlineExceeded') === true
   const more = [
-    ...(isStalled
-      ? [broken('Its rollout has come to a halt', `${rollout('undo')} goes back to what ran before.`)]
-      : []),
+    ...(isStalled ? [broken('rollout-stalled', 'Its rollout has stalled', `${rollout('undo')} rolls it back.`)] : []),
     ...(deployment.spec?.paused === true
-      ? [note('It is paused: changes are not rolled out', `${rollout('resume')} goes on.`)]
+      ? [note('workload-paused', 'It is paused: changes are not rolled out', `${rollout('resume')} resumes it.`)]
       : []),
   ]
   return { ...answer, causes: [...answer.causes, ...more] }
@@ -156,19 +173,26 @@ function jobCauses(job: Job, world: World): readonly Cause[] {
     return [
       {
         ...broken(
+          'job-failed',
           `It has failed: ${failed.message ?? failed.reason ?? ''}`,
-          'A Job that has failed does not try again: mend the cause, and make it anew.',
+          'A failed Job is not retried: fix the cause, and recreate it.',
         ),
         behind,
       },
     ]
-  if (job.spec?.suspend === true) return [note('It is suspended', 'Set spec.suspend to false.')]
+  if (job.spec?.suspend === true) return [note('workload-paused', 'It is suspended', 'Set spec.suspend to false.')]
   if (pods === undefined) return [hiddenPods]
   if (behind.length > 0)
     return [
-      leadingTo(`It has not finished, and ${counted(job.status?.failed ?? 0, 'Pod has', 'Pods have')} failed`, behind),
+      leadingTo(
+        'pods-failing',
+        `It has not finished, and ${counted(job.status?.failed ?? 0, 'Pod has', 'Pods have')} failed`,
+        behind,
+      ),
     ]
-  return pods.some(isPodActive) ? [] : [refusalOf([job], world) ?? waiting('Its next Pod has not been made yet')]
+  return pods.some(isPodActive)
+    ? []
+    : [refusalOf([job], world) ?? waiting('pods-pending', 'Its next Pod has not been created yet')]
 }
 
 /** A Job, with the Pods that have failed. */
@@ -180,7 +204,7 @@ export function whyJob(job: Job, world: World): Answer {
     well:
       holding(job, 'Complete') === undefined
         ? 'Nothing is wrong with it; it has not finished yet.'
-        : 'It has done its work.',
+        : 'It has completed.',
   }
 }
 
@@ -199,9 +223,14 @@ export function whyCronJob(cronJob: CronJob, world: World): Answer {
     !hasLasted(warning.lastTimestamp, recentEventMs, world.nowMs)
   const causes = [
     ...finalizerCauses(kinds.cronJobs, cronJob, world.nowMs),
-    ...(isCurrent ? [broken(`It has not started a Job: ${warning.message ?? ''}`)] : []),
-    ...(last === undefined || isWell(last) ? [] : [leadingTo('Its newest Job is not well', [last])]),
-    ...(spec?.suspend === true ? [note('It is suspended, and starts no Jobs', 'Set spec.suspend to false.')] : []),
+    ...(isCurrent ? [quoting(broken('job-not-started', 'It has not started a Job'), warning.message)] : []),
+    ...(last === undefined || isWell(last) ? [] : [leadingTo('job-failing', 'Its newest Job is unhealthy', [last])]),
+    ...(spec?.suspend === true
+      ? [
+          stoppedNote(cronJob) ??
+            note('workload-paused', 'It is suspended, and starts no Jobs', 'Set spec.suspend to false.'),
+        ]
+      : []),
   ]
   const ran = status?.lastScheduleTime === undefined ? 'has not run yet' : `last ran at ${status.lastScheduleTime}`
   return {

@@ -320,7 +320,7 @@ describe('browser / pages', () => {
     const line = page
       .getByRole('region', { name: 'Pods in trouble' })
       .getByRole('listitem')
-      .filter({ hasText: 'it asks for 64 CPU' })
+      .filter({ hasText: 'it requests 64 CPU' })
     match(await line.innerText(), /large in default/)
     await line.getByRole('link').click()
     await page.getByRole('region', { name: 'Why it does not run' }).getByText('basil: 4 free of 4').waitFor()

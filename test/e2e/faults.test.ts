@@ -276,6 +276,6 @@ describe('e2e / faults', function () {
     report('a machine that comes back follows the new incarnation, Ready', backMs)
     const doctor = await cluster.shoal('doctor', '--data-dir', cluster.dataDirectory(survivor))
     equal(doctor.status, 1)
-    match(doctor.stdout, new RegExp(`broken: (no answer from|there is no way to) ${wiped} `))
+    match(doctor.stdout, new RegExp(`broken: (no answer from|there is no route to) ${wiped} `))
   })
 })

@@ -37,7 +37,7 @@ export async function checkNetwork(
       checks = await checkOn(machine)
     }
     for (const line of podNetworkLines(checks)) progress.step(line)
-    problems.push(...(checks ?? []).flatMap(podNetworkProblems))
+    problems.push(...(checks ?? []).flatMap(podNetworkProblems).map(({ text }) => text))
     // A trusted machine checks the others too; a guest only itself.
     if (checks !== undefined && checks.length > 1) break
   }

@@ -51,12 +51,12 @@ function portLine(published: PublishedPort): string {
 function certificateNotes({ host, certificate }: Site): readonly string[] {
   if (certificate.state === 'ordering')
     return [`${host} has no certificate yet. The cluster goes on trying; \`shoal acme status\` shows how far it is.`]
-  return certificate.causes.map(({ what, remedy }) => `${what}. ${remedy}`.trim())
+  return certificate.causes.map(({ cause, remedy }) => `${cause}. ${remedy}`.trim())
 }
 
 function dnsNotes({ host, dns = [] }: Site): readonly string[] {
   if (dns === 'pending') return [`${host} has no DNS record yet. The cluster keeps trying; see \`shoal dns status\`.`]
-  return dns.map(({ what, remedy }) => `${what}. ${remedy}`)
+  return dns.map(({ cause, remedy }) => `${cause}. ${remedy}`)
 }
 
 /** What the user has to know or to do before the addresses work. */

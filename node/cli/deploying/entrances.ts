@@ -55,7 +55,7 @@ function sitesIn(world: World, { namespace, hosts }: Conversion, before: readonl
       {
         host,
         dns: dnsOf(host, ingress, world),
-        refusals: takenPortCauses(ingress, world).map(({ what }) => what),
+        refusals: takenPortCauses(ingress, world).map(({ cause }) => cause),
         isNew: !known.includes(host),
         certificate: isAboutToBeOrdered ? { state: 'ordering', causes: [] } : found,
       },

@@ -1,13 +1,14 @@
 // Keeps secrets out of a bug report. What may hold anything, such as the fields of a log line, is left out. Shoal's own
 // sentences are kept, without whatever in them looks like a credential. Pure.
+import { outputMarks } from '../../base/output-marks.ts'
 
 const removed = '[removed]'
 
 /** In each, the first group is kept and the rest is removed. */
 const credentials: readonly RegExp[] = [
   // The output of an application's copy hook, and the values that an exception quotes.
-  /(\bits hook .*?(?:ended with status \d+|cannot run): )[^]*/g,
-  /(\bInternal error in [^'"]*)['"][^]*/g,
+  new RegExp(`(${outputMarks.hook}.*?: )[^]*`, 'g'),
+  new RegExp(`(${outputMarks.exception}[^'"]*)['"][^]*`, 'g'),
   /()-----BEGIN [^]*?(?:-----END [^-]*-----|$)/g,
   // Invitations and JSON Web Tokens.
   /()\b(?:shoal\d+\.|eyJ)[\w.-]+/g,

@@ -6,7 +6,7 @@ import { ApiError } from '../../client/errors.ts'
 import { fetchDocument } from '../../why/reading/explaining.ts'
 import { type History, type Incident, readHistory } from '../../notify/model/history.ts'
 import { historyMs } from '../../notify/model/limits.ts'
-import { incidentLines } from '../../notify/model/message.ts'
+import { incidentJson, incidentLines } from '../../notify/model/message.ts'
 import { titleOf } from '../../notify/model/problem.ts'
 import { numberIn } from '../../objects/access.ts'
 import { shortDuration } from '../../objects/times.ts'
@@ -38,15 +38,25 @@ export interface HistoryFilter {
   readonly title?: string | undefined
 }
 
-/** What was in trouble, the earliest first. */
-export function historyLines({ incidents }: History, filter: HistoryFilter, nowMs: number): readonly string[] {
-  const { namespace, title } = filter
-  const sinceMs = Math.max(filter.sinceMs, nowMs - historyMs)
+function incidentsIn({ incidents }: History, { sinceMs, namespace, title }: HistoryFilter): readonly Incident[] {
   const isWanted = ({ problem, toMs = Infinity }: Incident): boolean =>
     toMs >= sinceMs &&
     (namespace === undefined || ['', namespace].includes(problem.namespace)) &&
     (title === undefined || [titleOf(problem), ...problem.affects].includes(title))
-  const lines = incidents.filter(isWanted).flatMap((incident) => ['', ...incidentLines(incident, localTime)])
+  return incidents.filter(isWanted)
+}
+
+/** What was in trouble, the earliest first, for `--json`. */
+export const historyJson = (history: History, filter: HistoryFilter): readonly object[] =>
+  incidentsIn(history, filter).map(incidentJson)
+
+/** The same for people. */
+export function historyLines(history: History, filter: HistoryFilter, nowMs: number): readonly string[] {
+  const sinceMs = Math.max(filter.sinceMs, nowMs - historyMs)
+  const lines = incidentsIn(history, { ...filter, sinceMs }).flatMap((incident) => [
+    '',
+    ...incidentLines(incident, localTime),
+  ])
   return [
     ...(lines.length > 0 ? lines.slice(1) : [`No problem was recorded since ${localTime(sinceMs)}.`]),
     ...(sinceMs > filter.sinceMs ? ['', `Problems are kept for ${shortDuration(historyMs)}.`] : []),

@@ -1,8 +1,10 @@
 // The verbs that look at a cluster and change who belongs to it.
+import { broken, type Finding, reported } from '../../base/findings.ts'
 import { cutOffWarning } from '../../objects/volumes/fencing.ts'
 import type { BackupStatus, ClusterStatus, PeerStatus, RemovalView } from '../../base/control.ts'
 import { fewMachines } from '../../base/many.ts'
 import { pathWords, roundTripWords } from '../../base/path-words.ts'
+import { copyFindings } from '../../why/volumes/overview.ts'
 import { couldBeGuests } from '../could-be-guests.ts'
 import { firstLines, machineLines, noteLines, pathCounts, versionWords } from '../machine-words.ts'
 import { isDaemon, machinePids } from '../machines/pids.ts'
@@ -91,6 +93,12 @@ function show(status: ClusterStatus, isVerbose: boolean): readonly string[] {
   ]
 }
 
+/** The problems that the status shows. */
+function findingsIn({ peers, volumes, backup }: ClusterStatus): readonly Finding[] {
+  const ofBackup = backup?.failed === undefined ? [] : [reported([], broken('backup-failed', describeBackup(backup), 'Run `shoal why` for the fix.'))]
+  return [...peers.flatMap(({ finding }) => finding ?? []), ...(volumes === undefined ? [] : copyFindings(volumes)), ...ofBackup]
+}
+
 function showGuests(status: ClusterStatus): readonly string[] {
   const names = couldBeGuests(status.peers)
   if (names.length === 0) return []
@@ -105,7 +113,7 @@ export const statusVerb = defineVerb({
   run: async (context, _args, flags) => {
     for (;;) {
       const status = await readStatus(context, flags)
-      if (flags.json === true) context.out(JSON.stringify(status, null, 2))
+      if (flags.json === true) context.out(JSON.stringify({ ...status, findings: findingsIn(status) }, null, 2))
       else for (const line of [...show(status, flags.verbose === true), ...(flags.verbose === true ? showGuests(status) : [])]) context.out(line)
       if (flags.watch !== true) return 0
       await new Promise((resolve) => setTimeout(resolve, 1_000))

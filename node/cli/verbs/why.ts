@@ -1,16 +1,23 @@
 // The verb that says why something does not work: a URL, an object, or all that is in trouble. It reads its argument;
 // the explanations are loaded when it runs.
+import type { Finding } from '../../base/findings.ts'
 import type { Client } from '../../client/client.ts'
 import { isNotFound } from '../../client/errors.ts'
+import { findingsOf } from '../../why/answer.ts'
 import { badArgument, requestRefused } from '../errors.ts'
 import { withClient } from '../kube-client.ts'
 import { pastTime } from '../past-time.ts'
 import { clusterFlags, type TargetFlags } from '../remote/flags.ts'
-import { type CliContext, defineVerb } from '../verb.ts'
+import { type CliContext, defineVerb, jsonFlag } from '../verb.ts'
 import type { IsStale } from '../why/lines.ts'
 
 /** What is to be printed, once there is a client. */
-type Question = (client: Client, isStale: IsStale) => Promise<readonly string[]>
+interface Question {
+  readonly lines: (client: Client, isStale: IsStale) => Promise<readonly string[]>
+  readonly json: (
+    client: Client,
+  ) => Promise<{ readonly findings?: readonly Finding[]; readonly problems?: readonly object[] }>
+}
 
 const expected =
   'a URL, the name of a Pod, or a kind with a name, as in deployment/web, service/web, ingress/web, pvc/data, namespace/shop or node/peer-1'
@@ -21,12 +28,18 @@ async function aboutUrl(target: string, namespace: string | undefined): Promise<
   const url = URL.parse(target)
   if (url === null || !['http:', 'https:'].includes(url.protocol))
     throw badArgument.make({ argument: target, expected: 'a URL that begins with http:// or https://' })
-  const [{ urlLines }, { scopeOf }] = await Promise.all([import('../why/url-lines.ts'), import('../why/reading.ts')])
-  return async (client, isStale) => urlLines(client, url, await scopeOf(client, namespace), undefined, isStale)
+  const [{ urlFindings, urlLines }, { scopeOf }] = await Promise.all([
+    import('../why/url-lines.ts'),
+    import('../why/reading.ts'),
+  ])
+  return {
+    lines: async (client, isStale) => urlLines(client, url, await scopeOf(client, namespace), undefined, isStale),
+    json: async (client) => ({ findings: await urlFindings(client, url, await scopeOf(client, namespace)) }),
+  }
 }
 
 async function aboutObject(target: string, namespace: string): Promise<Question> {
-  const [{ whyLines }, { isNamespaced, kindNamed }] = await Promise.all([
+  const [{ answerAbout, whyLines }, { isNamespaced, kindNamed }] = await Promise.all([
     import('../why/lines.ts'),
     import('../../why/subjects.ts'),
   ])
@@ -41,17 +54,30 @@ async function aboutObject(target: string, namespace: string): Promise<Question>
       : name.includes('.')
         ? ` (a site is asked about as https://${name})`
         : ` (other kinds are named as in deployment/${name})`
-  return (client, isStale) =>
-    whyLines(client, { kind: word, namespace, name }, isStale).catch((error: unknown) => {
-      throw isNotFound(error)
-        ? requestRefused.make({ message: `there is no ${kind.kind} ${name}${where}${hint}` }, error)
-        : error
-    })
+  const subject = { kind: word, namespace, name }
+  const explainMissing = (error: unknown): never => {
+    throw isNotFound(error)
+      ? requestRefused.make({ message: `there is no ${kind.kind} ${name}${where}${hint}` }, error)
+      : error
+  }
+  return {
+    lines: (client, isStale) => whyLines(client, subject, isStale).catch(explainMissing),
+    json: async (client) => ({ findings: findingsOf(await answerAbout(client, subject).catch(explainMissing)) }),
+  }
 }
 
 async function aboutAll(namespace: string | undefined): Promise<Question> {
-  const [{ troubleLines }, { scopeOf }] = await Promise.all([import('../why/lines.ts'), import('../why/reading.ts')])
-  return async (client, isStale) => troubleLines(client, await scopeOf(client, namespace), isStale)
+  const [{ troubleLines, troublesIn }, { scopeOf }] = await Promise.all([
+    import('../why/lines.ts'),
+    import('../why/reading.ts'),
+  ])
+  return {
+    lines: async (client, isStale) => troubleLines(client, await scopeOf(client, namespace), isStale),
+    json: async (client) => {
+      const answers = await troublesIn(client, await scopeOf(client, namespace))
+      return { findings: answers.flatMap(findingsOf) }
+    },
+  }
 }
 
 function aboutPresent(target: string | undefined, namespace: string | undefined): Promise<Question> {
@@ -75,8 +101,12 @@ async function aboutPast(since: string, target: string | undefined, namespace: s
   const nowMs = Date.now()
   const sinceMs = pastTime(since, nowMs)
   const title = target === undefined ? undefined : await titleIn(target, namespace ?? 'default')
-  const { fetchHistory, historyLines } = await import('../notify/history.ts')
-  return async (client) => historyLines(await fetchHistory(client), { sinceMs, namespace, title }, nowMs)
+  const { fetchHistory, historyJson, historyLines } = await import('../notify/history.ts')
+  const filter = { sinceMs, namespace, title }
+  return {
+    lines: async (client) => historyLines(await fetchHistory(client), filter, nowMs),
+    json: async (client) => ({ problems: historyJson(await fetchHistory(client), filter) }),
+  }
 }
 
 /** Prints the answer, and before it that there is no quorum, if so. */
@@ -87,7 +117,7 @@ async function answer(context: CliContext, flags: TargetFlags, question: Questio
   const isStale = (): boolean => freshness.ageMs !== undefined
   const print = async (client: Client): Promise<void> => {
     const lines = await freshness
-      .afterElection(() => question(client, isStale))
+      .afterElection(() => question.lines(client, isStale))
       .finally(() => {
         // Also before an error: an object that an old copy lacks may exist.
         if (freshness.ageMs !== undefined) context.out(noQuorumLine(freshness.ageMs))
@@ -98,11 +128,25 @@ async function answer(context: CliContext, flags: TargetFlags, question: Questio
   await withClient(context, flags, print, { onHeaders: (headers) => freshness.observe(headers) })
 }
 
+/** The same as one JSON document. */
+async function answerAsJson(context: CliContext, flags: TargetFlags, question: Question): Promise<void> {
+  const { Freshness } = await import('../why/freshness.ts')
+  const { noQuorumFinding } = await import('../why/quorum-lines.ts')
+  const freshness = new Freshness()
+  const print = async (client: Client): Promise<void> => {
+    const { findings = [], problems } = await freshness.afterElection(() => question.json(client))
+    const ofQuorum = freshness.ageMs === undefined ? [] : [noQuorumFinding(freshness.ageMs)]
+    context.out(JSON.stringify({ findings: [...ofQuorum, ...findings], problems }, null, 2))
+  }
+  await withClient(context, flags, print, { onHeaders: (headers) => freshness.observe(headers) })
+}
+
 export const whyVerb = defineVerb({
   usage: 'why [what]',
   summary: 'why a URL, a workload or anything else does not work, and what to do about it',
   flags: [
     ...clusterFlags,
+    jsonFlag,
     ['-n, --namespace <name>', 'default: default for an object, and all for a URL or nothing'],
     ['--since <time>', 'list the problems since then, with their start and end: 12h, 2d, 14:05 or 2026-01-31'],
   ],
@@ -119,7 +163,8 @@ export const whyVerb = defineVerb({
     const namespace = flags.namespace
     const since = flags.since
     const asked = since !== undefined ? aboutPast(since, target, namespace) : aboutPresent(target, namespace)
-    await answer(context, flags, await asked, namespace)
+    if (flags.json === true) await answerAsJson(context, flags, await asked)
+    else await answer(context, flags, await asked, namespace)
     return 0
   },
 })

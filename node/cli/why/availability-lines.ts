@@ -46,5 +46,5 @@ export function availabilityLines({ hosts, sites }: AvailabilityReport, isVerbos
 
   const exposures = [...first(hosts, exposureLines('host')), ...first(sites, exposureLines('site'))]
   const notes = remedies.map((remedy, at) => `[${at + 1}] ${remedy}`)
-  return ['if one machine or line fails:', ...indented([...exposures, ...notes])].map(plainLine)
+  return ['if one node or line fails:', ...indented([...exposures, ...notes])].map(plainLine)
 }

@@ -61,33 +61,36 @@ async function answerLines(client: Client, answer: Answer): Promise<readonly str
   return [...(isWell(answer) ? [plainLine(well)] : []), ...(await linesOfCauses(client, subject, causes, home))]
 }
 
-/**
- * What is wrong with the object, what to do, and how the logs of failing containers end; one line if all is well.
- * Rejects if it is not there.
- */
-export async function whyLines(
-  client: Client,
-  { kind: word, namespace, name }: Subject,
-  isStale?: IsStale,
-): Promise<readonly string[]> {
+/** The answer about an object. Rejects if it is not there. */
+export async function answerAbout(client: Client, { kind: word, namespace, name }: Subject): Promise<Answer> {
   const kind = kindNamed(word)
   if (kind === undefined)
     throw badArgument.make({ argument: `${word}/${name}`, expected: 'a kind that `shoal why` explains' })
   const subject = { kind, namespace: isNamespaced(kind) ? namespace : '', name }
   const answer = await explained(client, (world) => why(subject, world))
-  if (typeof answer !== 'string') return answerLines(client, isStale?.() ? { ...answer, well: noFaultKnown } : answer)
+  if (typeof answer !== 'string') return answer
   // Rejects with the server's own words for what is missing or hidden.
   await resourceOf(client, subject).get(name, subject.namespace)
   throw requestRefused.make({ message: `the ${kind.kind} ${name} was made just now; ask again` })
 }
 
+/** What is wrong with the object, what to do, and how the logs of failing containers end; one line if all is well. */
+export async function whyLines(client: Client, subject: Subject, isStale?: IsStale): Promise<readonly string[]> {
+  const answer = await answerAbout(client, subject)
+  return answerLines(client, isStale?.() ? { ...answer, well: noFaultKnown } : answer)
+}
+
 /** All that is in trouble in these namespaces; an empty name is all of them. */
+export const troublesIn = (client: Client, namespaces: readonly string[]): Promise<readonly Answer[]> =>
+  explained(client, (world) => whyAll(namespaces, world))
+
+/** The same as lines. */
 export async function troubleLines(
   client: Client,
   namespaces: readonly string[],
   isStale?: IsStale,
 ): Promise<readonly string[]> {
-  const answers = await explained(client, (world) => whyAll(namespaces, world))
+  const answers = await troublesIn(client, namespaces)
   if (answers.length === 0 && isStale?.()) return [noFaultKnown]
   if (answers.length === 0)
     return [namespaces.includes('') ? 'Nothing is in trouble.' : `Nothing is in trouble in ${listed(namespaces)}.`]
@@ -95,5 +98,5 @@ export async function troubleLines(
   for (const answer of answers.slice(0, mostTroubles))
     lines.push(...(lines.length === 0 ? [] : ['']), ...(await titledLines(client, answer, '')))
   const others = answers.slice(mostTroubles).map((answer) => titleOf(answer, ''))
-  return others.length === 0 ? lines : [...lines, '', `${others.length} more are not well:`, ...indented(others)]
+  return others.length === 0 ? lines : [...lines, '', `${others.length} more are unhealthy:`, ...indented(others)]
 }

@@ -1,4 +1,5 @@
 // The lines with which `shoal why` begins when there is no quorum: who is missing, what has stopped, and the remedy.
+import { broken, type Finding } from '../../base/findings.ts'
 import type { Client } from '../../client/client.ts'
 import { objectsIn, stringIn } from '../../objects/access.ts'
 import { noQuorumEffect } from '../../objects/no-quorum.ts'
@@ -33,7 +34,19 @@ function leasedPods(world: World): readonly string[] {
 
 /** The one line that needs no further request. */
 export const noQuorumLine = (ageMs: number): string =>
-  `There is no quorum at the peer that answers. What it knows is about ${shortDuration(ageMs)} old.`
+  `There is no quorum at the node that answers. Its state is about ${shortDuration(ageMs)} old.`
+
+const noQuorumRemedies = [
+  'Bring the missing nodes back, or restore their connection; `shoal doctor` says more.',
+  'Only if they are lost for good: `shoal recover`.',
+]
+
+/** The same as a finding. */
+export const noQuorumFinding = (ageMs: number): Finding => ({
+  ...broken('no-quorum', noQuorumLine(ageMs), noQuorumRemedies.join(' ')),
+  subjects: [],
+  dependsOn: [],
+})
 
 /** What stands below that line. Pods are looked for in `namespace`; an empty name is all of them. */
 export async function noQuorumDetails(client: Client, namespace: string): Promise<readonly string[]> {
@@ -42,8 +55,7 @@ export async function noQuorumDetails(client: Client, namespace: string): Promis
   return [
     ...(missing.length === 0 ? [] : [`It does not reach ${listed(missing)}.`]),
     noQuorumEffect,
-    ...(leased.length === 0 ? [] : [`These stop unless their own machine reaches a quorum: ${listed(leased)}.`]),
-    'Bring the missing machines or their line back; `shoal doctor` says more.',
-    'Only if they are lost for good: `shoal recover`.',
+    ...(leased.length === 0 ? [] : [`These stop unless their own node reaches a quorum: ${listed(leased)}.`]),
+    ...noQuorumRemedies,
   ].map((line) => plainLine(`  ${line}`))
 }

@@ -1,12 +1,13 @@
 // The lines of `shoal why URL`: the links of the chain that hold, then the first that does not.
+import type { Finding } from '../../base/findings.ts'
 import type { Client } from '../../client/client.ts'
 import { patternOf } from '../../ingress/model/gateway/patterns.ts'
 import { normalPath } from '../../ingress/model/ingress/paths.ts'
-import { isWell } from '../../why/answer.ts'
+import { findingsAbout, findingsOf, isWell } from '../../why/answer.ts'
 import type { Request } from '../../why/routing.ts'
-import { whyUrl } from '../../why/url.ts'
+import { type Chain, whyUrl } from '../../why/url.ts'
 import { plainLine } from '../pod-words.ts'
-import { type IsStale, linesOfCauses, whyLines } from './lines.ts'
+import { answerAbout, type IsStale, linesOfCauses, type Subject, whyLines } from './lines.ts'
 import { explained } from './reading.ts'
 import { hostOf, portOf, visit } from './visit.ts'
 import type { Reached, Resolver } from './visit.ts'
@@ -25,6 +26,21 @@ function securedUrl(url: URL, { attempts }: Reached): URL | undefined {
   return url.protocol === 'http:' && next?.protocol === 'https:' && next.hostname === url.hostname ? next : undefined
 }
 
+/** The name of a Service leads somewhere only inside the cluster. */
+function serviceAt(url: URL): Subject | undefined {
+  const [, name, namespace] = /^([^.]+)\.([^.]+)\.svc(?:\.cluster\.local)?$/.exec(hostOf(url)) ?? []
+  return name === undefined || namespace === undefined ? undefined : { kind: 'Service', namespace, name }
+}
+
+async function chainOf(client: Client, url: URL, namespaces: readonly string[], resolver?: Resolver): Promise<Chain> {
+  const reached = await visit(url, resolver)
+  const next = securedUrl(url, reached)
+  if (next === undefined)
+    return explained(client, (world) => whyUrl({ request: requestOf(url), ...reached }, world.surveying(namespaces)))
+  const { passed, causes } = await chainOf(client, next, namespaces, resolver)
+  return { passed: [`It redirects to ${next.href}`, ...passed], causes }
+}
+
 /**
  * What is wrong on the way to a URL. Its Ingress or route is looked for in `namespaces`; an empty name is all of them.
  */
@@ -35,18 +51,22 @@ export async function urlLines(
   resolver?: Resolver,
   isStale?: IsStale,
 ): Promise<readonly string[]> {
-  // The name of a Service leads somewhere only inside the cluster.
-  const [, name, namespace] = /^([^.]+)\.([^.]+)\.svc(?:\.cluster\.local)?$/.exec(hostOf(url)) ?? []
-  if (name !== undefined && namespace !== undefined)
-    return whyLines(client, { kind: 'Service', namespace, name }, isStale)
-  const reached = await visit(url, resolver)
-  const next = securedUrl(url, reached)
-  if (next !== undefined)
-    return [`ok  It redirects to ${next.href}`, ...(await urlLines(client, next, namespaces, resolver, isStale))]
-  const { passed, causes } = await explained(client, (world) =>
-    whyUrl({ request: requestOf(url), ...reached }, world.surveying(namespaces)),
-  )
+  const service = serviceAt(url)
+  if (service !== undefined) return whyLines(client, service, isStale)
+  const { passed, causes } = await chainOf(client, url, namespaces, resolver)
   const told = await linesOfCauses(client, { namespace: '', name: '' }, causes)
   const well = isStale?.() ? 'The site answers, also without a quorum.' : 'All is well.'
   return [...passed.map((link) => plainLine(`ok  ${link}`)), ...(isWell({ causes }) ? [well] : []), ...told]
+}
+
+/** The same as findings. */
+export async function urlFindings(
+  client: Client,
+  url: URL,
+  namespaces: readonly string[],
+): Promise<readonly Finding[]> {
+  const service = serviceAt(url)
+  if (service !== undefined) return findingsOf(await answerAbout(client, service))
+  const { causes } = await chainOf(client, url, namespaces)
+  return findingsAbout([{ kind: 'URL', namespace: '', name: url.origin + url.pathname }], causes)
 }

@@ -4,7 +4,7 @@
 import { timestamp } from '../../base/clock.ts'
 import { messageOf } from '../../base/errors.ts'
 import type { WorkResult } from '../../base/work-queue.ts'
-import { ApiError, ifNotFound, isAlreadyExists } from '../../client/errors.ts'
+import { ApiError, ifNotFound, isAlreadyExists, isNamespaceTerminating } from '../../client/errors.ts'
 import { referenceTo } from '../../client/event-recorder.ts'
 import { together } from '../../client/informer.ts'
 import { keyOf } from '../../client/object-cache.ts'
@@ -141,7 +141,7 @@ export class ReplicaSetController<T extends ApiObject> implements Controller {
       this.#pods.assume(pod)
       this.#events.event(this.#about(replicaSet), 'Normal', 'SuccessfulCreate', `Created pod: ${name}`)
     } catch (error) {
-      const isEnding = error instanceof ApiError && error.reason === 'Forbidden' && error.message.includes('being terminated')
+      const isEnding = isNamespaceTerminating(error)
       if (!isEnding && !isAlreadyExists(error)) this.#tellFailure(replicaSet, 'FailedCreate', `Error creating: ${messageOf(error)}`)
       throw error
     }

@@ -5,6 +5,7 @@ import { basename, dirname, join } from 'node:path'
 import { assert } from '../../../protocol/base/assert.ts'
 import { timestamp } from '../../base/clock.ts'
 import { messageOf, ShoalError } from '../../base/errors.ts'
+import { outputMarks } from '../../base/output-marks.ts'
 import { numberIn, objectsIn, stringIn, stringsIn } from '../../objects/access.ts'
 import type { Json } from '../../objects/json.ts'
 import { isSnapshotId, portableFormat } from '../model/record.ts'
@@ -273,5 +274,5 @@ function reasonOf(status: number, stderr: string): string {
   if (stderr.includes('unsupported repository version'))
     return 'the restic of this machine is too old for this copy: use another machine, or install restic 0.14 or later'
   const said = stderr.trim().split('\n').slice(0, 3).map(complaintIn).join('; ').slice(0, reasonChars)
-  return status === incomplete ? `restic cannot read all files: ${said}` : `restic says: ${said}`
+  return status === incomplete ? `restic cannot read all files: ${said}` : outputMarks.restic + said
 }

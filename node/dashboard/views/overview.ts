@@ -2,7 +2,7 @@
 // right, and leads to what is not. Who may not see Nodes or peers sees the rest.
 import { h } from 'preact'
 import type { JSX } from 'preact'
-import { levelOf, rootCause } from '../shared.ts'
+import { severityOf, rootCause } from '../shared.ts'
 import { useCollection } from '../collection.ts'
 import { judged, troubleOf, useExplained, useTroubles } from '../explained.ts'
 import { age, eventMs, nodeHealth, podHealth, toneWords, workloadHealth } from '../health.ts'
@@ -41,8 +41,8 @@ function bar(parts: readonly (readonly [string, number])[], total: number): JSX.
 /** What `shoal why` finds besides Pods, each with its root cause. What only suffers from a Pod that is listed is left out, unless it is a site. */
 function OtherTroubles({ namespace, ofPods }: { readonly namespace: string; readonly ofPods: ReadonlySet<string> }): JSX.Element | null {
   const answers = useExplained(namespace, ({ whyAll }, world) => whyAll([namespace], world)) ?? []
-  const broken = answers.filter(({ subject, causes }) => subject.kind.kind !== 'Pod' && levelOf(causes) === 'broken')
-  const all = broken.map(({ subject, causes }) => ({ subject, what: rootCause(causes)?.what ?? '' }))
+  const broken = answers.filter(({ subject, causes }) => subject.kind.kind !== 'Pod' && severityOf(causes) === 'broken')
+  const all = broken.map(({ subject, causes }) => ({ subject, what: rootCause(causes)?.cause ?? '' }))
   const others = all.filter(({ subject, what }) => !ofPods.has(what) || /Ingress|Route/.test(subject.kind.kind))
   if (others.length === 0) return null
   return card('Also in trouble', h('ul', { class: 'lines' }, others.slice(0, shownTroubles).map(({ subject, what }) => h('li', { key: pageAbout(subject) },

@@ -101,5 +101,5 @@ export function Peers(): JSX.Element {
         h('small', null, peer.address, peer.zone === undefined ? '' : ` · ${peer.zone}`, peer.lag === undefined || peer.lag === 0 ? '' : ` · ${peer.lag} entries behind`),
         peer.trouble === undefined ? undefined : h('small', { class: 'trouble' }, peer.trouble))))),
     view.paths === undefined || view.paths.length === 0 ? undefined : h(Paths, { paths: view.paths }),
-    (view.findings ?? []).length === 0 ? undefined : h('ul', { class: 'findings' }, (view.findings ?? []).map(({ level, text }) => h('li', { key: text, class: level }, text))))
+    (view.findings ?? []).length === 0 ? undefined : h('ul', { class: 'findings' }, (view.findings ?? []).map(({ code, level, text }) => h('li', { key: text, class: level, title: code }, text))))
 }

@@ -2,7 +2,7 @@
 // that each can be sent to somebody else. What is special about a kind is its look, in pod.ts and looks.ts.
 import { h } from 'preact'
 import type { ComponentChild, JSX } from 'preact'
-import { levelOf } from '../shared.ts'
+import { severityOf } from '../shared.ts'
 import { askDelete } from '../actions.ts'
 import { useCollection } from '../collection.ts'
 import { failing } from '../explained.ts'
@@ -53,7 +53,7 @@ export function Single<T extends Item>({ look, namespace, name, tab }: SinglePro
   const item = found.items[0]
   if (item === undefined) return h('div', { class: 'page' }, h('h1', null, name), absence(found, `this ${kind.kind}`) ?? [empty(`There is no such ${kind.kind} (any more).`), look.whenGone?.(namespace, name)])
   const own = health?.(item)
-  const isBroken = answer !== undefined && levelOf(answer.causes) === 'broken'
+  const isBroken = answer !== undefined && severityOf(answer.causes) === 'broken'
   const fares = isBroken ? failing(own) : own
   const all: readonly Tab<T>[] = [
     { key: '', title: 'Overview', part: overview }, { key: 'events', title: 'Events', part: () => h(Events, { item }) }, ...tabs,

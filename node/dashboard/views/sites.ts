@@ -1,7 +1,7 @@
 // The page of sites: each host that the cluster serves, with its certificate and what stands in its way.
 import { h } from 'preact'
 import type { ComponentChild, JSX } from 'preact'
-import { levelOf, rootCause } from '../shared.ts'
+import { severityOf, rootCause } from '../shared.ts'
 import type { Certificate } from '../../why/certificate.ts'
 import type { Site } from '../../why/sites.ts'
 import { useCollection } from '../collection.ts'
@@ -34,7 +34,7 @@ const certificateWords: { readonly [state in Certificate['state']]: string } = {
   unknown: 'Not known',
 }
 
-const healthOf = ({ causes }: Site): Health => states[levelOf(causes)]
+const healthOf = ({ causes }: Site): Health => states[severityOf(causes)]
 const nameOf = ({ host }: Site): string => host || 'Any host'
 const dayText = (ms: number): string => new Date(ms).toLocaleDateString(navigator.languages, { dateStyle: 'medium' })
 
@@ -54,8 +54,8 @@ function certificateCell({ certificate: { state, issuer = '', notAfterMs, renewA
 function obstacleCell({ causes, url }: Site): ComponentChild {
   const cause = rootCause(causes)
   if (cause !== undefined) {
-    const what = h('span', { class: cause.level === 'broken' ? 'trouble' : '' }, cause.what.replace(/\.?$/, '. '))
-    return h('small', { class: 'clamped', title: `${cause.what}\n${cause.remedy}` }, what, cause.remedy)
+    const what = h('span', { class: cause.severity === 'broken' ? 'trouble' : '' }, cause.cause.replace(/\.?$/, '. '))
+    return h('small', { class: 'clamped', title: `${cause.cause}\n${cause.remedy}` }, what, cause.remedy)
   }
   return url === undefined
     ? undefined

@@ -2,7 +2,7 @@
 // objects behind it.
 import { h } from 'preact'
 import type { ComponentChild, JSX } from 'preact'
-import { isWell, levelOf } from '../shared.ts'
+import { isWell, severityOf } from '../shared.ts'
 import type { Answer, Cause, Subject } from '../../why/answer.ts'
 import { useExplained } from '../explained.ts'
 import { anyPageOf, kinds, pageOf } from '../objects.ts'
@@ -40,12 +40,12 @@ function nextLink(answer: Answer): JSX.Element {
 
 function causeItem(
   { namespace, name }: Subject,
-  { level, what, figures = [], remedy, container, behind = [] }: Cause,
+  { code, severity, cause, figures = [], remedy, container, behind = [] }: Cause,
 ): JSX.Element {
   return h(
     'li',
-    { class: level },
-    h('b', null, what),
+    { class: severity },
+    h('b', { title: code }, cause),
     figures.map((figure) => h('p', { class: 'quiet' }, withCode(figure))),
     remedy === '' ? undefined : h('p', null, withCode(remedy)),
     container === undefined
@@ -79,8 +79,9 @@ export function whyCard(answer: Answer | undefined): JSX.Element | undefined {
   if (answer === undefined || answer.causes.length === 0) return undefined
   const titles = {
     broken: answer.subject.kind.kind === 'Pod' ? 'Why it does not run' : 'What is wrong',
+    warning: 'What is wrong',
     waiting: 'What it waits for',
     note: 'Worth knowing',
   }
-  return card(titles[levelOf(answer.causes)], causesList(answer))
+  return card(titles[severityOf(answer.causes)], causesList(answer))
 }

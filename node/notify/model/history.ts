@@ -52,7 +52,11 @@ export const hasLasted = (incident: Incident, nowMs: number): boolean => present
 /** When it counts as resolved, unless it comes back before. */
 export const resolvedAtMs = ({ toMs = Infinity, holdMs }: Incident): number => toMs + holdMs
 
-const byContent = (a: object, b: object): number => compareTexts(JSON.stringify(a), JSON.stringify(b))
+/** The JSON that nodes of all versions have of a record. They compare, order and bound their histories by it. */
+export const commonJson = (record: object): string =>
+  JSON.stringify(record, (field, value: unknown) => (field === 'code' ? undefined : value))
+
+const byContent = (a: object, b: object): number => compareTexts(commonJson(a), commonJson(b))
 /** What the winner of a merge keeps, so that it also wins the next one. */
 const tieBreak = (one: Incident): object => [
   one.toMs === undefined,
@@ -60,6 +64,7 @@ const tieBreak = (one: Incident): object => [
   one.pausedMs,
   one.holdMs,
   one.problem,
+  one.problem.code ?? '',
 ]
 const byChange = (a: Incident, b: Incident): number => a.changedMs - b.changedMs || byContent(tieBreak(a), tieBreak(b))
 const byStart = (a: Incident, b: Incident): number =>
@@ -101,7 +106,7 @@ function bounded(incidents: readonly Incident[], nowMs: number): readonly Incide
   const encoder = new TextEncoder()
   let bytes = 0
   const fits = (one: Incident): boolean => {
-    bytes += encoder.encode(JSON.stringify(one)).length
+    bytes += encoder.encode(commonJson(one)).length
     return bytes <= maxHistoryBytes
   }
   return mostWantedFirst.filter(fits).sort(byStart)
@@ -133,6 +138,7 @@ export const readProblem = (json: JsonObject): Problem => ({
   remedy: stringIn(json, 'remedy'),
   affects: stringsIn(json, 'affects'),
   isEffect: isTrue(json, 'isEffect'),
+  code: stringIn(json, 'code') || undefined,
 })
 
 const readIncident = (json: JsonObject): Incident => ({

@@ -93,22 +93,18 @@ const codeBlock = ({ title, text }: Message): string => {
 const slackEscaped = (text: string): string =>
   text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;')
 
-function plainBody({ incidents, ...message }: Message): object {
-  const problems = incidents.map(
-    ({ problem: { key, kind, namespace, name, cause, remedy, affects }, fromMs, toMs }) => ({
-      id: key,
-      kind,
-      namespace,
-      name,
-      cause,
-      remedy,
-      affects,
-      since: timestamp(fromMs),
-      until: toMs === undefined ? null : timestamp(toMs),
-    }),
-  )
-  return { version: 1, ...message, problems }
+/** An incident for programs: in a webhook, and in `shoal why --since --json`. */
+export function incidentJson({ problem, fromMs, toMs }: Incident): object {
+  const { key: id, code = null, kind, namespace, name, cause, remedy, affects } = problem
+  const until = toMs === undefined ? null : timestamp(toMs)
+  return { id, code, kind, namespace, name, cause, remedy, affects, since: timestamp(fromMs), until }
 }
+
+const plainBody = ({ incidents, ...message }: Message): object => ({
+  version: 1,
+  ...message,
+  problems: incidents.map(incidentJson),
+})
 
 /** Where to post which JSON for a receiver of this type and URL. */
 export function postFor(type: string, url: URL, message: Message): { readonly url: URL; readonly body: object } {

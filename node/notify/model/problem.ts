@@ -1,10 +1,11 @@
 // What a problem is, and the problems of machines, which no API object shows. Pure.
+import { about, broken, type Named, nodeNamed, type Observation } from '../../base/findings.ts'
 import { mostListed } from '../../why/limits.ts'
 import { listed } from '../../why/words.ts'
 import { noQuorumEffect } from '../../objects/no-quorum.ts'
 import { safeLine } from './redaction.ts'
 
-/** One cause of trouble. All of its text may leave the cluster. */
+/** A finding as the history stores it. All of its text may leave the cluster. */
 export interface Problem {
   /** The same for as long as the cause lasts, whatever its text and whichever peer sees it. */
   readonly key: string
@@ -17,10 +18,9 @@ export interface Problem {
   readonly affects: readonly string[]
   /** It is a site that fails because of another problem. */
   readonly isEffect: boolean
+  /** Of its finding. Nodes up to 0.2.0 record none, and drop it from what they pass on. */
+  readonly code?: string | undefined
 }
-
-/** The object that a problem is about. */
-export type Named = Pick<Problem, 'kind' | 'namespace' | 'name'>
 
 /** A problem as one look at the cluster finds it. */
 export interface Sighting {
@@ -33,11 +33,12 @@ export interface Sighting {
 export const titleOf = ({ kind, namespace, name }: Named): string =>
   `${kind} ${namespace === '' ? '' : `${namespace}/`}${name}`.trim()
 
-/** A problem of an object. `topic` tells it apart from others of the same one. */
-export function problemOf(named: Named, topic: string, cause: string, remedy: string): Problem {
-  const { kind, namespace, name } = named
-  const key = `${kind}/${namespace}/${name}/${topic}`
-  return { key, kind, namespace, name, cause: safeLine(cause), remedy: safeLine(remedy), affects: [], isEffect: false }
+/** A problem of an object. Its key lacks the code: a Pod that fails in one way after another has one problem. */
+export function problemOf({ kind, namespace, name }: Named, found: Observation): Problem {
+  const key = `${kind}/${namespace}/${name}/${found.topic ?? ''}`
+  const cause = safeLine(found.summary ?? found.cause)
+  const remedy = safeLine(found.remedy)
+  return { key, kind, namespace, name, cause, remedy, affects: [], isEffect: false, code: found.code }
 }
 
 /** One sighting for each key: the first broken one, with what all of them affect. */
@@ -52,13 +53,12 @@ export function distinct(sightings: readonly Sighting[]): readonly Sighting[] {
 /** The subject of problems that belong to no object. */
 export const cluster: Named = { kind: 'Cluster', namespace: '', name: '' }
 
-const node = (name: string): Named => ({ kind: 'Node', namespace: '', name })
-
 /** What a peer without a quorum reports. */
 export function noQuorum(self: string, missing: readonly string[]): Problem {
-  const cause = `No quorum on ${self}: it does not reach ${listed(missing) || 'a majority'}`
-  const remedy = 'Bring the missing machines or their connection back. Only if they are lost for good: `shoal recover`.'
-  return problemOf(cluster, 'quorum', cause, `${noQuorumEffect} ${remedy}`)
+  const cause = `No quorum on ${self}: it does not reach ${listed(missing) || 'enough voters'}`
+  const remedy =
+    'Bring the missing nodes back, or restore their connection. Only if they are lost for good: `shoal recover`.'
+  return problemOf(cluster, about('quorum', broken('no-quorum', cause, `${noQuorumEffect} ${remedy}`)))
 }
 
 /** Whether it is a loss of the quorum, seen by whichever peer. */
@@ -66,13 +66,16 @@ export const isNoQuorum = ({ key }: Problem): boolean => key === 'Cluster///quor
 
 /** A machine that seems dead. It has the key of a Node that is not Ready. */
 export function unreachable(self: string, name: string): Problem {
-  const remedy = 'Check that the machine is on and connected, and that Shoal runs there. `shoal doctor` says more.'
-  return problemOf(node(name), '', `It cannot be reached from ${self}`, remedy)
+  const remedy = 'Check that the node is on and connected, and that Shoal runs there. `shoal doctor` says more.'
+  return problemOf(nodeNamed(name), broken('node-unreachable', `It cannot be reached from ${self}`, remedy))
 }
 
 /** What a daemon reports of its own absence, which nobody else may have seen. */
 export const wasDown = (self: string): Problem =>
-  problemOf(node(self), '', 'Shoal did not run on it', '`journalctl -u shoal` on that machine may say why.')
+  problemOf(
+    nodeNamed(self),
+    broken('daemon-was-down', 'Shoal did not run on it', 'Run `journalctl -u shoal` on that node.'),
+  )
 
 const gibibyte = 2 ** 30
 /** A disk is filling when less than both of these is free. */
@@ -83,17 +86,6 @@ export function diskProblems(self: string, freeBytes: number, sizeBytes: number)
   if (freeBytes >= Math.min(lowDisk.bytes, lowDisk.share * sizeBytes)) return []
   const inGibibytes = (bytes: number): string => (bytes / gibibyte).toFixed(1)
   const cause = `Its disk is filling: ${inGibibytes(freeBytes)} of ${inGibibytes(sizeBytes)} GiB are free`
-  return [problemOf(node(self), 'disk', cause, 'Free space on that machine, or give it a larger disk.')]
-}
-
-const wordsOf = (text: string): readonly string[] => text.match(/\w+(?:[.-]+\w+)*/g) ?? []
-
-/** Whether the cause names one of the machines. */
-export const mentions = ({ cause }: Problem, machines: readonly string[]): boolean =>
-  wordsOf(cause).some((word) => machines.includes(word))
-
-/** A finding of `shoal doctor`. It is identified by its words without figures, which change while it lasts. */
-export function fromDoctor(text: string, machines: readonly string[]): Problem {
-  const words = wordsOf(safeLine(text)).filter((word) => machines.includes(word) || !/\d/.test(word))
-  return problemOf(cluster, words.toSorted().join(' '), text, '`shoal doctor` says more.')
+  const found = broken('disk-filling', cause, 'Free space on that node, or give it a larger disk.')
+  return [problemOf(nodeNamed(self), about('disk', found))]
 }

@@ -1,18 +1,18 @@
 // Reduces the answers of `shoal why` to their root causes: a hundred Pods, their workload and its Service are one
 // problem, and so is a dead machine with all that waits for it. Pure.
 import { compareTexts } from '../../../protocol/base/text-order.ts'
+import { about, broken, type Named } from '../../base/findings.ts'
 import type { Job } from '../../objects/generated/batch-v1.ts'
 import { controllerOf } from '../../objects/pods/owners.ts'
 import { projectLabel } from '../../objects/pods/projects.ts'
-import { type Answer, broken, type Cause, hasLasted, isWell, type Subject, subjectOf } from '../../why/answer.ts'
+import { type Answer, type Cause, hasLasted, isWell, namedOf, type Subject, subjectOf } from '../../why/answer.ts'
 import { type Kind, kinds } from '../../why/kinds.ts'
 import { allChecks } from '../../why/namespace.ts'
 import type { Check } from '../../why/troubles.ts'
 import { whyJob } from '../../why/workload.ts'
 import { ifThere, type World } from '../../why/world.ts'
 import { firstDeploymentMs } from './limits.ts'
-import { type Named, problemOf, type Sighting, titleOf } from './problem.ts'
-import { withoutOutput } from './redaction.ts'
+import { problemOf, type Sighting, titleOf } from './problem.ts'
 
 /** A cause with the object that it is about. */
 interface Link {
@@ -29,8 +29,6 @@ interface Chain {
 /** Objects of these kinds are replaced while the problem of their owner lasts. */
 const replaceable: readonly Kind[] = [kinds.pods, kinds.replicaSets, kinds.jobs]
 
-const namedOf = ({ kind, namespace, name }: Subject): Named => ({ kind: kind.kind, namespace, name })
-
 function ownerOf(named: Named, world: World): Named {
   let owner = named
   for (const kind of replaceable) {
@@ -41,13 +39,9 @@ function ownerOf(named: Named, world: World): Named {
   return owner
 }
 
-/** A Service has no Pods although its workloads are well: somebody has stopped them. */
-const isStopped = ({ subject, cause: { behind = [] } }: Link): boolean =>
-  subject.kind === kinds.services && behind.length > 0 && behind.every(isWell)
-
 /** A first deployment makes its Services at once, but each workload only when its dependencies are ready. */
 function awaitsWorkload({ subject, cause }: Link, world: World): boolean {
-  if (subject.kind !== kinds.services || !cause.what.startsWith('No Pod has the labels')) return false
+  if (cause.code !== 'service-no-pods') return false
   const { metadata, spec } = ifThere(world.get(kinds.services, subject.namespace, subject.name)) ?? {}
   const isOfProject = spec?.selector?.[projectLabel] !== undefined
   return isOfProject && !hasLasted(metadata?.creationTimestamp, firstDeploymentMs, world.nowMs)
@@ -56,22 +50,15 @@ function awaitsWorkload({ subject, cause }: Link, world: World): boolean {
 function chainsOf({ subject, causes }: Answer, above: readonly Link[]): readonly Chain[] {
   return causes.flatMap((cause) => {
     const link = { subject, cause }
-    if ((cause.level === 'note' && cause.topic === undefined) || isStopped(link)) return []
+    if ((cause.severity === 'note' && cause.topic === undefined) || cause.code === 'service-stopped') return []
     const deeper = (cause.behind ?? []).filter((answer) => !isWell(answer))
     if (deeper.length === 0) return [{ above, root: link }]
     return deeper.flatMap((answer) => chainsOf(answer, [...above, link]))
   })
 }
 
-function textOf({ subject, cause: { what } }: Link): string {
-  // Refusals and exceptions may quote the object.
-  const mayQuote =
-    subject.kind === kinds.pods || /^(It cannot make its Pods|It has not started|Internal error)/.test(what)
-  return mayQuote ? withoutOutput(what) : what
-}
-
 function levelOf({ subject, cause }: Link): Sighting['level'] {
-  if (cause.level !== 'waiting') return 'broken'
+  if (cause.severity !== 'waiting') return 'broken'
   return subject.kind === kinds.pods ? 'starting' : 'waiting'
 }
 
@@ -82,17 +69,18 @@ function sightingsOfChain({ above, root }: Chain, world: World): readonly Sighti
   const owner = ownerOf(namedOf(root.subject), world)
   const level = levelOf(root)
   const remedies = [root, ...above].map(({ cause }) => cause.remedy).filter((remedy) => remedy !== '')
-  const problem = problemOf(owner, root.cause.topic ?? '', textOf(root), remedies.join(' '))
+  const problem = problemOf(owner, { ...root.cause, remedy: remedies.join(' ') })
   const [top = root] = above
   const affected = ownerOf(namedOf(top.subject), world)
   if (titleOf(affected) === titleOf(owner)) return [{ level, problem }]
   if (!isSite(top.subject)) return [{ level, problem: { ...problem, affects: [titleOf(affected)] } }]
   // A site that goes down is news even if its cause is not, as when the last of three Pods fails too.
-  const cause = `${textOf(top)}, and fail because of ${titleOf(owner)}`
+  const cause = `${top.cause.summary ?? top.cause.cause}, and fail because of ${titleOf(owner)}`
   const remedy = `\`shoal why -n ${affected.namespace}\` says what to do.`
+  const effect = problemOf(affected, about('backend', broken(top.cause.code, cause, remedy)))
   return [
     { level, problem },
-    { level, problem: { ...problemOf(affected, 'backend', cause, remedy), isEffect: true } },
+    { level, problem: { ...effect, isEffect: true } },
   ]
 }
 
@@ -119,7 +107,11 @@ function lastFinishedJobs(world: World): readonly Answer[] {
     // A Job that is removed at once may be gone before its success is noted.
     const isUnknown = active.length > 0 || spec?.jobTemplate.spec?.ttlSecondsAfterFinished === 0
     if (isUnknown || spec?.suspend === true || !isAfterSuccess(lastScheduleTime ?? '')) return []
-    const cause = broken('Its last Job did not succeed, and was removed', 'Keep failed Jobs longer to see the reason.')
+    const cause = broken(
+      'job-failed',
+      'Its last Job did not succeed, and was removed',
+      'Keep failed Jobs longer to see the reason.',
+    )
     return [{ subject: subjectOf(kinds.cronJobs, cronJob), causes: [cause], well: '' }]
   })
 }

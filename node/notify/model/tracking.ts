@@ -1,7 +1,9 @@
 // Decides from each look at the cluster which incidents start, end or come back. Pure.
+import { about, broken } from '../../base/findings.ts'
 import { hasLasted, type History, type Incident, resolvedAtMs } from './history.ts'
 import { flappingMs, hold, joiningMs, maxOpenProblems } from './limits.ts'
-import { cluster, isNoQuorum, mentions, type Problem, problemOf, type Sighting, titleOf } from './problem.ts'
+import { isAboutAny } from './node-problems.ts'
+import { cluster, isNoQuorum, type Problem, problemOf, type Sighting, titleOf } from './problem.ts'
 
 /** One look at the cluster. */
 export interface Look {
@@ -36,9 +38,10 @@ export const afterDowntime = (incidents: readonly Incident[], aliveMs: number): 
 
 const overflow = problemOf(
   cluster,
-  'overflow',
-  `There are more than ${maxOpenProblems} problems`,
-  '`shoal why` lists all.',
+  about(
+    'overflow',
+    broken('too-many-problems', `There are more than ${maxOpenProblems} problems`, '`shoal why` lists all.'),
+  ),
 )
 
 /** The incident of a problem that is present again, or for the first time. */
@@ -85,12 +88,14 @@ export function track(
     if (incident === undefined) change(started(problem, sinceOf(problem), latest.get(problem.key)))
     // Later the text stays as it is: an age in it would cause a write in every round.
     else if (level === 'broken' && !hasLasted(incident, nowMs)) change({ ...incident, problem })
+    else if (incident.problem.code === undefined && problem.code !== undefined && level !== 'starting')
+      change({ ...incident, problem: { ...incident.problem, code: problem.code } })
   }
   // Neither a crash loop nor a filling disk is over because its machine has died.
   const affected = new Set(sightings.flatMap(({ problem }) => problem.affects))
   const isHidden = (problem: Problem): boolean => {
     if (problem.kind === 'Node') return missing.includes(problem.name)
-    if (problem.kind === cluster.kind) return !isNoQuorum(problem) && mentions(problem, missing)
+    if (problem.kind === cluster.kind) return isAboutAny(problem, missing)
     return affected.has(titleOf(problem))
   }
   for (const incident of open.values()) {

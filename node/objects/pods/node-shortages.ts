@@ -1,52 +1,53 @@
 // What a Node says that its machine is short of, and what helps: for `shoal why`, `shoal doctor` and the dashboard.
 // Pure.
+import { about, broken, type Observation } from '../../base/findings.ts'
 import type { Node } from '../generated/core-v1.ts'
 
-/** A shortage in words. */
-export interface Shortage {
-  readonly of: 'memory' | 'disk' | 'processes'
-  /** Of the machine, without a capital. */
-  readonly what: string
-  readonly remedy: string
-}
-
-const shortages: ReadonlyMap<string, Shortage> = new Map([
+const shortages: ReadonlyMap<string, Observation> = new Map([
   [
     'MemoryPressure',
-    {
-      of: 'memory',
-      what: 'it is short of memory, and evicts Pods',
-      remedy:
-        'Give its Pods requests and limits for memory, or move some elsewhere. `kubectl top pods -A` shows who uses it.',
-    },
+    about(
+      'memory',
+      broken(
+        'memory-pressure',
+        'It is short of memory, and evicts Pods',
+        'Give its Pods requests and limits for memory, or move some elsewhere. `kubectl top pods -A` shows their usage.',
+      ),
+    ),
   ],
   [
     'DiskPressure',
-    {
-      of: 'disk',
-      what: 'its disk is nearly full, and it evicts Pods',
-      remedy: 'Free space on that machine, or give it a larger disk. It takes no new Pods until then.',
-    },
+    about(
+      'disk',
+      broken(
+        'disk-pressure',
+        'Its disk is nearly full, and it evicts Pods',
+        'Free space on that node, or give it a larger disk. It takes no new Pods until then.',
+      ),
+    ),
   ],
   [
     'PIDPressure',
-    {
-      of: 'processes',
-      what: 'it has too many processes, and evicts Pods',
-      remedy:
-        'Find the program that starts them: `ps -eLo comm | sort | uniq -c | sort -n` on that machine counts them.',
-    },
+    about(
+      'processes',
+      broken(
+        'pid-pressure',
+        'It has too many processes, and evicts Pods',
+        'Find the program that starts them: `ps -eLo comm | sort | uniq -c | sort -n` on that node counts them.',
+      ),
+    ),
   ],
 ])
 
 /**
- * What the conditions of the Node say. Their messages name the cause after a colon; kubelets of older versions name
- * none.
+ * What the conditions of the Node say. A message begins with Kubernetes' fixed words; newer kubelets add the cause
+ * after a colon.
  */
-export function shortagesOf(node: Node): readonly Shortage[] {
+export function shortagesOf(node: Node): readonly Observation[] {
   return (node.status?.conditions ?? []).flatMap(({ type, status, message = '' }) => {
-    const words = status === 'True' ? shortages.get(type) : undefined
-    const cause = message.replace(/^kubelet has [^:]*(: )?/, '')
-    return words === undefined ? [] : [{ ...words, what: cause === '' ? words.what : `${words.what}: ${cause}` }]
+    const found = status === 'True' ? shortages.get(type) : undefined
+    const detail = message.replace(/^kubelet has [^:]*(: )?/, '')
+    if (found === undefined) return []
+    return [detail === '' ? found : { ...found, cause: `${found.cause}: ${detail}` }]
   })
 }

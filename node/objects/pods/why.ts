@@ -1,7 +1,8 @@
 // Why a Pod is not well, in words for people, each with what to do, as far as the Pod itself and its events tell it.
 // What takes other objects, such as the room on Nodes, is added in node/why. Pure.
 // Source of the reasons: Kubernetes' kubelet, scheduler and controllers.
-import type { Container, Probe } from '../generated/core-v1.ts'
+import { broken, note, type Observation, quoting, waiting } from '../../base/findings.ts'
+import type { Container, Probe, Volume } from '../generated/core-v1.ts'
 import { placingRemedy } from './placing-remedies.ts'
 
 interface Ended {
@@ -46,6 +47,7 @@ export interface PodSeen {
         readonly restartPolicy?: string | undefined
         readonly containers?: readonly Container[] | undefined
         readonly initContainers?: readonly Container[] | undefined
+        readonly volumes?: readonly Volume[] | undefined
       }
     | undefined
   readonly status?:
@@ -74,16 +76,8 @@ export interface EventSeen {
   readonly involvedObject?: { readonly fieldPath?: string | undefined } | undefined
 }
 
-/** `broken` does not pass by itself, `waiting` may, and a `note` is worth knowing of something that works. */
-export type Level = 'broken' | 'waiting' | 'note'
-
-export interface Cause {
-  readonly level: Level
-  readonly what: string
-  /** The numbers behind it, a line each. */
-  readonly figures?: readonly string[]
-  /** What to do about it; empty if there is nothing. */
-  readonly remedy: string
+/** A finding about a Pod. */
+export interface Cause extends Observation {
   /** The container whose log may say more. */
   readonly container?: string
 }
@@ -92,6 +86,8 @@ export interface Cause {
 interface Looked {
   readonly status: ContainerSeen
   readonly spec: Container | undefined
+  /** Of its Pod. */
+  readonly volumes: readonly Volume[]
   /** It runs to its end before the others start. */
   readonly isInit: boolean
   /** It is started again, however it ends. */
@@ -142,11 +138,11 @@ const msOf = (time: string | null | undefined): number => Date.parse(time ?? '')
 
 const lastedMs = ({ startedAt, finishedAt }: Ended): number => msOf(finishedAt) - msOf(startedAt)
 
-/** How a program ended, in words. */
+/** How a program ended, with its last words if it has a message. */
 function endOf(ended: Ended, spec: Container | undefined): string {
   const { exitCode = 0, reason, message = '' } = ended
   const limit = spec?.resources?.limits?.['memory']
-  if (reason === 'OOMKilled') return `it used more memory than it may${limit === undefined ? '' : ` (${limit})`}`
+  if (reason === 'OOMKilled') return `it exceeded its memory limit${limit === undefined ? '' : ` (${limit})`}`
   const seconds = Math.round(lastedMs(ended) / 1000)
   const lasted = !Number.isFinite(seconds) || seconds < 0 ? '' : seconds === 0 ? ' at once' : ` after ${seconds} s`
   const meaning = statuses[exitCode] === undefined ? '' : ` (${statuses[exitCode]})`
@@ -216,35 +212,40 @@ function killingProbe({ spec, events }: Looked, ended: Ended | undefined): strin
   return [0, 137, 143].includes(ended.exitCode ?? 0) && !isTooEarly && !isOfEarlierRun ? said : undefined
 }
 
+/** Quotes a message of the kubelet. Kubernetes begins some with fixed words, which may leave the cluster. */
+function withMessage(found: Observation, message = ''): Cause {
+  const harmless = /^((Liveness|Readiness|Startup) probe failed|(secret|configmap) "[\w.-]+" not found)/i.exec(message)
+  return { ...quoting(found, message), summary: sentence(found.cause, harmless?.[0]) }
+}
+
 /** A container that the runtime could not start. Runtimes put the reason behind a long chain of their own words. */
 function startCause(name: string, message: string | undefined): Cause {
   const [, command, reason = ''] = /exec: "(.+?)": (.*)/.exec(message ?? '') ?? []
-  const cannot = `Container ${name} cannot be started`
+  const cannot = (detail: string | undefined, remedy: string): Cause =>
+    withMessage(broken('container-start-failed', `Container ${name} cannot be started`, remedy), detail)
   if (command === undefined) {
     const remedy = /not found/.test(message ?? '')
       ? 'Create what is missing; the Pod then starts by itself.'
-      : 'Correct the Pod, or the template that it is made of.'
-    return { level: 'broken', what: sentence(cannot, message), remedy }
+      : 'Correct the Pod, or its template.'
+    return cannot(message, remedy)
   }
   if (/no such file|not found/.test(reason)) {
     const hint = command.includes(' ') ? ' Each argument is an item of its own in the list.' : ''
-    return {
-      level: 'broken',
-      what: `${cannot}: its image has no program ${command}`,
-      remedy: `Correct its command, or use an image that has the program.${hint}`,
-    }
+    return cannot(
+      `its image has no program ${command}`,
+      `Correct its command, or use an image that has the program.${hint}`,
+    )
   }
-  return {
-    level: 'broken',
-    what: `${cannot}: ${command} cannot be run (${reason.replace(/: unknown$/, '')})`,
-    remedy: 'Make the file executable for the user of the container (chmod +x), or correct its command.',
-  }
+  return cannot(
+    `${command} cannot be run (${reason.replace(/: unknown$/, '')})`,
+    'Make the file executable for the user of the container (chmod +x), or correct its command.',
+  )
 }
 
 function crashRemedy({ reason, exitCode }: Ended): string {
   if (reason === 'OOMKilled') return 'Raise resources.limits.memory, or have the program use less.'
   if (exitCode === 0)
-    return 'A container of such a Pod is to run on: does its command end by itself, or go to the background?'
+    return 'The container must keep running. Check that its command does not exit or go to the background.'
   return exitCode === 127 || exitCode === 126
     ? 'Look at command and args, and whether the image has that program.'
     : 'Its log says more.'
@@ -261,30 +262,24 @@ function crashOf(looked: Looked, ended: Ended | undefined): Cause {
     const advice = probeAdvice(
       spec,
       probe,
-      'Give it more time (initialDelaySeconds, failureThreshold, a startupProbe), or mend what the probe asks for.',
+      'Give it more time (initialDelaySeconds, failureThreshold, a startupProbe), or fix what the probe checks.',
     )
     const soFar = restartCount > 0 ? `, ${times(restartCount)} so far` : ''
-    return {
-      level: 'broken',
-      container: name,
-      what: `Container ${name} fails its probe and is therefore restarted${soFar}: ${probe}`,
-      ...advice,
-    }
+    const found = broken('probe-failed', `Container ${name} fails its probe and is therefore restarted${soFar}`)
+    return { ...withMessage(found, probe), container: name, ...advice }
   }
   const again = restartCount > 0 ? `, and was started again ${times(restartCount)}` : ''
   if (ended === undefined)
     return {
-      level: 'broken',
+      ...broken('container-crashed', `Container ${name} does not stay up${again}`, 'Its log says more.'),
       container: name,
-      what: `Container ${name} does not stay up${again}`,
-      remedy: 'Its log says more.',
     }
   const verdict = looked.isLasting || restartCount > 0 ? 'does not stay up' : 'has failed'
+  const what = `Container ${name} ${verdict}`
   return {
-    level: 'broken',
+    ...broken('container-crashed', `${what}: ${endOf(ended, spec)}${again}`, crashRemedy(ended)),
+    summary: `${what}: ${endOf({ ...ended, message: '' }, spec)}`,
     container: name,
-    what: `Container ${name} ${verdict}: ${endOf(ended, spec)}${again}`,
-    remedy: crashRemedy(ended),
   }
 }
 
@@ -294,30 +289,29 @@ function pullRemedy(image: string, said = ''): string {
     return 'The registry limits pulls, anonymous ones most. Run `docker login` and `shoal deploy --with-registry-auth`, or give the Pod imagePullSecrets. With a login already, wait: the node tries again.'
   if (image.includes('@') && /: not found|manifest unknown/i.test(said))
     return 'The registry does not have this digest; some delete it when its tag is rebuilt. Start a node that has the image, or run `shoal deploy SERVICE --pull` for what the tag names now, which may be a newer version. If you wrote the digest yourself, change it.'
-  return 'Is its name right, with registry and tag? A private registry needs imagePullSecrets, or `docker login` and `shoal deploy --with-registry-auth`; `shoal image load` brings an image from a file.'
+  return 'Check its name, registry and tag. A private registry needs imagePullSecrets, or `docker login` and `shoal deploy --with-registry-auth`; `shoal image load` brings an image from a file.'
 }
 
-function waitingCause(looked: Looked, waiting: Waits): Cause | undefined {
+function waitingCause(looked: Looked, { reason = '', message }: Waits): Cause | undefined {
   const {
     status: { name, image, lastState },
     events,
   } = looked
-  const { reason = '', message } = waiting
   if (reason === 'CrashLoopBackOff') return crashOf(looked, lastState?.terminated)
   if (reason === 'RestartingAllContainers')
-    return { level: 'waiting', what: 'All its containers are started anew, as a restart rule says', remedy: '' }
+    return waiting('pod-starting', 'All its containers are being restarted by a restart rule')
   if (imageReasons.has(reason)) {
     const said = newest(events, ['Failed'], /pull/)?.message ?? message
-    const ofVolume = /^image "(.*?)" of (volume ".*?")/.exec(message ?? '')
-    const wanted =
-      ofVolume === null ? `The image ${image} of container ${name}` : `The image ${ofVolume[1]} of ${ofVolume[2]}`
-    const remedy = pullRemedy(ofVolume?.[1] ?? image, said)
-    return { level: 'broken', what: sentence(`${wanted} cannot be had`, said), remedy }
+    const volume = looked.volumes.find((one) => one.image !== undefined && message?.includes(`"${one.name}"`) === true)
+    const wanted = volume?.image?.reference ?? image
+    const user = volume === undefined ? `container ${name}` : `volume "${volume.name}"`
+    const what = `The image ${wanted} of ${user} cannot be pulled`
+    return quoting(broken('image-pull-failed', what, pullRemedy(wanted, said)), said)
   }
   if (reason === 'CreateContainerConfigError' || reason === 'CreateContainerError' || reason === 'RunContainerError')
     return startCause(name, message)
   if (reason !== 'ContainerCreating' && reason !== 'PodInitializing' && reason !== '')
-    return { level: 'broken', what: sentence(`Container ${name} waits`, reason, message), remedy: '' }
+    return quoting(broken('container-start-failed', `Container ${name} waits`), sentence(reason, message))
   const held = newest(events, [
     'FailedMount',
     'FailedAttachVolume',
@@ -326,12 +320,9 @@ function waitingCause(looked: Looked, waiting: Waits): Cause | undefined {
     'FailedPrepareDynamicResources',
   ])?.message
   if (held === undefined && (message ?? '') === '') return undefined
-  const level = held === undefined ? 'waiting' : 'broken'
-  return {
-    level,
-    what: sentence('Its containers cannot be prepared', held ?? message),
-    remedy: 'Provide what is missing; the Pod then starts by itself.',
-  }
+  const found = held === undefined ? waiting : broken
+  const remedy = 'Provide what is missing; the Pod then starts by itself.'
+  return withMessage(found('pod-setup', 'Its containers cannot be prepared', remedy), held ?? message)
 }
 
 /** A container that is ready now may be between two restarts, or on its way to the first. */
@@ -350,16 +341,15 @@ function readyCause(looked: Looked): Cause | undefined {
     const isLoop = (restartCount > 1 || probe !== undefined) && runsMs < 2 * lastedMs(ended) + outlastMs
     // A run that lasted, and ended with a reboot or a rare crash, is no part of a loop.
     if (isLoop && lastedMs(ended) < restartToldMs) return cause
-    const what = `Container ${name} runs again, and was restarted ${Math.max(0, Math.round(runsMs / 1000))} s ago: ${probe ?? endOf(ended, spec)}`
-    return { level: 'note', what, remedy: '' }
+    const what = `Container ${name} runs again, and was restarted ${Math.max(0, Math.round(runsMs / 1000))} s ago`
+    return quoting(note('container-restarted', what), probe ?? endOf(ended, spec))
   }
   const failure = newest(events, ['Unhealthy'], /^Liveness probe failed/)
   const { periodSeconds = 10, failureThreshold = 3 } = spec?.livenessProbe ?? {}
   const isFresh = nowMs - msOf(failure?.lastTimestamp) < periodSeconds * failureThreshold * 1000
   if (failure?.message === undefined || !isFresh) return undefined
   return {
-    level: 'note',
-    what: `Container ${name} is restarted if this goes on: ${failure.message}`,
+    ...quoting(note('probe-failed', `Container ${name} is restarted if this goes on`), failure.message),
     ...probeAdvice(spec, failure.message, ''),
   }
 }
@@ -381,13 +371,14 @@ function containerCause(looked: Looked): Cause | undefined {
   )?.message
   if (probe !== undefined) {
     const advice = probeAdvice(spec, probe, 'Until the probe succeeds, Services send it nothing. Its log may say why.')
-    return { level: 'waiting', container: name, what: `Container ${name} runs but is not ready: ${probe}`, ...advice }
+    const found = waiting('probe-failed', `Container ${name} runs but is not ready`)
+    return { ...withMessage(found, probe), container: name, ...advice }
   }
   if (ended !== undefined) return crashOf(looked, ended)
   const what = looked.isInit
     ? `Init container ${name} still runs, and the others wait for it`
     : `Container ${name} runs but is not ready yet`
-  return { level: 'waiting', container: name, what, remedy: '' }
+  return { ...waiting('pod-starting', what), container: name }
 }
 
 function containerCauses({ spec, status }: PodSeen, all: readonly EventSeen[], nowMs: number): readonly Cause[] {
@@ -402,13 +393,17 @@ function containerCauses({ spec, status }: PodSeen, all: readonly EventSeen[], n
       const events = all.filter(({ involvedObject }) => involvedObject?.fieldPath?.endsWith(`{${one.name}}`) ?? true)
       const isLasting =
         status?.phase !== 'Failed' && (areInit ? isSidecar : (own?.restartPolicy ?? spec?.restartPolicy) === 'Always')
-      return containerCause({ status: one, spec: own, isInit: areInit && !isSidecar, isLasting, events, nowMs }) ?? []
+      const volumes = spec?.volumes ?? []
+      return (
+        containerCause({ status: one, spec: own, volumes, isInit: areInit && !isSidecar, isLasting, events, nowMs }) ??
+        []
+      )
     })
   const first = causesOf(status?.initContainerStatuses, spec?.initContainers, true)
   // Containers behind one that holds them up say nothing of their own.
-  const isHeld = status?.phase === 'Pending' && first.some(({ level }) => level !== 'note')
+  const isHeld = status?.phase === 'Pending' && first.some(({ severity }) => severity !== 'note')
   const causes = isHeld ? first : [...first, ...causesOf(status?.containerStatuses, spec?.containers)]
-  return causes.filter(({ what }, at) => causes.findIndex((one) => one.what === what) === at)
+  return causes.filter(({ cause }, at) => causes.findIndex((one) => one.cause === cause) === at)
 }
 
 /**
@@ -424,48 +419,30 @@ export function whyPod(pod: PodSeen, events: readonly EventSeen[], nowMs = Numbe
   const { phase = 'Pending', conditions = [] } = status
   if (deletionTimestamp !== undefined) {
     if (finalizers.length === 0)
-      return [
-        { level: 'waiting', what: 'It is being deleted', remedy: 'Its containers have until their grace period ends.' },
-      ]
-    return [
-      {
-        level: 'waiting',
-        what: `It is being deleted and waits for ${finalizers.join(', ')}`,
-        remedy: 'Whatever put the finalizer there has to take it off.',
-      },
-    ]
+      return [waiting('pod-terminating', 'It is being deleted', 'Its containers have until their grace period ends.')]
+    const what = `It is being deleted and waits for ${finalizers.join(', ')}`
+    return [waiting('finalizer-pending', what, 'The controller that added the finalizer has to remove it.')]
   }
   if (phase === 'Succeeded') return []
   if (phase === 'Failed' && status.reason !== undefined) {
-    const what = sentence(
-      status.reason === 'Evicted' ? 'It was evicted' : `It failed (${status.reason})`,
-      status.message,
-    )
-    return [
-      {
-        level: 'broken',
-        what,
-        remedy: 'A workload makes another one in its place; a Pod of its own does not come back.',
-      },
-    ]
+    const what = status.reason === 'Evicted' ? 'It was evicted' : `It failed (${status.reason})`
+    const remedy = 'A workload replaces it; a standalone Pod is not restarted.'
+    return [quoting(broken('pod-failed', what, remedy), status.message)]
   }
   const unplaced = conditions.find(({ type, status: is }) => type === 'PodScheduled' && is === 'False')
   if (unplaced !== undefined)
     return [
-      {
-        level: 'broken',
-        what: sentence('No Node can take it', unplaced.message),
-        remedy: placingRemedy(unplaced.message ?? ''),
-      },
+      broken(
+        'pod-unschedulable',
+        sentence('No Node can take it', unplaced.message),
+        placingRemedy(unplaced.message ?? ''),
+      ),
     ]
-  if (spec?.nodeName === undefined)
-    return [{ level: 'waiting', what: 'The scheduler has not looked at it yet', remedy: '' }]
+  if (spec?.nodeName === undefined) return [waiting('pod-unscheduled', 'The scheduler has not processed it yet')]
   const causes = containerCauses(pod, events, nowMs)
-  if (causes.some(({ level }) => level !== 'note')) return causes
+  if (causes.some(({ severity }) => severity !== 'note')) return causes
   const unmet = conditions.find(
     ({ type, status: is, message = '' }) => type === 'Ready' && is !== 'True' && message !== '',
   )
-  return unmet === undefined
-    ? causes
-    : [{ level: 'waiting', what: sentence('It is not ready', unmet.message), remedy: '' }, ...causes]
+  return unmet === undefined ? causes : [quoting(waiting('pod-starting', 'It is not ready'), unmet.message), ...causes]
 }

@@ -18,4 +18,4 @@ export const offInWords = (aheadMs: number): string =>
   `${spanInWords(Math.abs(aheadMs))} ${aheadMs > 0 ? 'ahead of' : 'behind'} the cluster's time`
 
 /** What a person does about it. */
-export const clockRemedy = 'set it, for example with `timedatectl set-ntp true`'
+export const clockRemedy = 'Set the clock, for example with `timedatectl set-ntp true`.'

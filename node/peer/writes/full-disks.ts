@@ -7,6 +7,7 @@ import type { EngineStatus } from '../../../protocol/engine/types.ts'
 import type { Write } from '../../../protocol/message/transaction.ts'
 import { objectPrefix } from '../../../protocol/state/rows.ts'
 import type { Clock } from '../../base/clock.ts'
+import { broken, type Observation, onNodes, type ReportedFinding } from '../../base/findings.ts'
 import type { Lack } from '../../store/reserve.ts'
 import type { StateReader } from '../../store/types.ts'
 import { isObject, parseObject, readPeers } from '../records.ts'
@@ -34,11 +35,12 @@ export function diskWords(name: string, { directory, lacks, isStuck }: FullDisk)
 }
 
 /** The same with what follows from it. `lacksRoom`: the voters with room are no majority. Pure. */
-export function diskTrouble(name: string, disk: FullDisk, lacksRoom: boolean): string {
+export function diskTrouble(name: string, disk: FullDisk, lacksRoom: boolean): Observation {
   const whileReserveLasts = lacksRoom
     ? 'the cluster takes only deletions and small changes'
     : 'it goes on from its reserve'
-  return `${diskWords(name, disk)}: ${disk.isStuck ? 'nothing is written through it' : whileReserveLasts} until there is room`
+  const effect = disk.isStuck ? 'nothing is written through it' : whileReserveLasts
+  return broken('disk-full', `${diskWords(name, disk)}: ${effect} until there is room`, 'Free space on that node.')
 }
 
 /**
@@ -115,13 +117,13 @@ export class FullDisks {
     return this.#words(this.#voters((peer) => this.of(peer) !== undefined))
   }
 
-  /** One sentence for each full disk. */
-  troubles(): readonly string[] {
+  /** One finding for each full disk. */
+  troubles(): readonly ReportedFinding[] {
     if (this.#known.size === 0) return []
     const lacksRoom = this.hindering() !== undefined
     return readPeers(this.#deps.store).flatMap(({ peer, name }) => {
       const disk = this.of(peer)
-      return disk === undefined ? [] : [diskTrouble(name, disk, lacksRoom)]
+      return disk === undefined ? [] : [onNodes([name], diskTrouble(name, disk, lacksRoom))]
     })
   }
 

@@ -1,5 +1,6 @@
 // What `shoal doctor` says of programs that are missing or too old, and its list of their versions. Pure.
 import type { DoctorReport } from '../../base/control.ts'
+import { about, onNodes, type ReportedFinding, warning } from '../../base/findings.ts'
 import { type Package, packages } from './catalog.ts'
 import { isOlder, unnumbered } from './versions.ts'
 
@@ -21,22 +22,24 @@ function problemOf({ name, minimum = '0', isOptional }: Package, version: string
   return isOlder(version, minimum) ? `${name} ${version} is older than ${minimum}` : undefined
 }
 
-const byVersion = (machines: Machines, { name }: Package): readonly (readonly [string | undefined, string])[] =>
+const byVersion = (
+  machines: Machines,
+  { name }: Package,
+): readonly (readonly [string | undefined, readonly string[]])[] =>
   [...Map.groupBy(machines, ({ versions }) => versions[name])].map(([version, some]) => [
     version,
-    someNames(some.map(({ machine }) => machine)),
+    some.map(({ machine }) => machine),
   ])
 
 /** One warning for each problem, with the machines that have it. */
-export const programFindings = (machines: Machines): DoctorReport['findings'] =>
+export const programFindings = (machines: Machines): readonly ReportedFinding[] =>
   packages.flatMap((one) =>
     byVersion(machines, one).flatMap(([version, names]) => {
       const problem = problemOf(one, version)
       if (problem === undefined) return []
       const remedy = `Install or upgrade it there: apt install ${one.name}`
-      return [
-        { level: 'warning' as const, text: `${names}: ${problem}, and is needed for ${one.neededFor}. ${remedy}` },
-      ]
+      const cause = `${someNames(names)}: ${problem}, and is needed for ${one.neededFor}`
+      return [onNodes(names, about(one.name, warning('program-unusable', cause, remedy)))]
     }),
   )
 
@@ -46,7 +49,7 @@ export const versionPhrases = (machines: Machines): readonly string[] =>
     const groups = byVersion(machines, one)
     if (groups.every(([version]) => version === undefined)) return []
     const versions = groups.map(([version = 'missing', names]) =>
-      groups.length > 1 ? `${version} (${names})` : version,
+      groups.length > 1 ? `${version} (${someNames(names)})` : version,
     )
     return [`${one.name} ${versions.join(' / ')}`]
   })

@@ -1,7 +1,7 @@
 // What the cluster has published in DNS, and what is in the way. The controller keeps it in one ConfigMap, so that
 // another peer can take over at any point. Commands, certificates and `why` read it. Pure.
+import type { Severity } from '../../base/findings.ts'
 import type { ConfigMap, Node } from '../../objects/generated/core-v1.ts'
-import type { Level } from '../../objects/pods/why.ts'
 
 /** The Secret with the settings and the ConfigMap with the status are here, out of the reach of tenants. */
 export const dnsNamespace = 'kube-system'
@@ -30,7 +30,7 @@ export type Scope = 'public' | 'private'
 
 /** Something that people should know or fix. */
 export interface DnsProblem {
-  readonly level: Level
+  readonly level: Severity
   /** One word, as in events. */
   readonly reason: string
   readonly what: string

@@ -52,7 +52,7 @@ function afterPreemption(state: NodeState, pod: Pod): NodeState {
 /** The scheduler names only the taint that a shortage causes. */
 function shortageLines(nodes: readonly Node[]): readonly string[] {
   return nodes.flatMap((node) =>
-    shortagesOf(node).map(({ what, remedy }) => `${node.metadata.name}: ${what}. ${remedy}`),
+    shortagesOf(node).map(({ cause, remedy }) => `${node.metadata.name}: ${cause}. ${remedy}`),
   )
 }
 

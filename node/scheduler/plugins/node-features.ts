@@ -3,6 +3,7 @@
 // NodeStatus.
 import type { Node, NodeRuntimeHandlerFeatures, PodSpec } from '../../objects/generated/core-v1.ts'
 import { featuresToRun } from '../../objects/pods/declared-features.ts'
+import { ownRejections } from '../../objects/pods/placing-remedies.ts'
 import type { Plugin } from '../types.ts'
 
 /** Something that not every node can do. */
@@ -31,17 +32,17 @@ const features: readonly Feature[] = [
   {
     isWanted: ({ hostUsers }) => hostUsers === false,
     isOffered: runtimeHas('userNamespaces'),
-    reason: "node(s) didn't support user namespaces",
+    reason: ownRejections.userNamespaces,
   },
   {
     isWanted: ({ volumes = [] }) => volumes.some(({ image }) => image !== undefined),
     isOffered: declares('ImageVolume'),
-    reason: "node(s) didn't support image volumes",
+    reason: ownRejections.imageVolumes,
   },
   {
     isWanted: ({ securityContext }) => securityContext?.supplementalGroupsPolicy === 'Strict',
     isOffered: ({ status }) => status?.features?.supplementalGroupsPolicy === true,
-    reason: "node(s) didn't support supplementalGroupsPolicy Strict",
+    reason: ownRejections.groupsPolicy,
   },
   {
     isWanted: (spec) => featuresToRun(spec).length > 0,

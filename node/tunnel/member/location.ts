@@ -10,12 +10,13 @@ import { isSamePlace } from '../../../protocol/base/tunnel-place.ts'
 import type { PeerRecord } from '../../../protocol/engine/types.ts'
 import type { Clock, Timer } from '../../base/clock.ts'
 import { type ClusterNetwork, earlierNetwork } from '../../base/cluster-network.ts'
-import type { DoctorReport, PathsReport } from '../../base/control.ts'
+import type { PathsReport } from '../../base/control.ts'
+import { about, broken, onNodes, type ReportedFinding } from '../../base/findings.ts'
 import type { Startable } from '../../base/lifecycle.ts'
 import type { Logger } from '../../base/logger.ts'
 import type { NodePlace } from '../../kubelet/types.ts'
 import type { OverlayBackend } from '../../network/overlay/backend.ts'
-import { overlapsOf, overlapWords } from '../../objects/cluster-ranges.ts'
+import { overlapFinding, overlapsOf } from '../../objects/cluster-ranges.ts'
 import { hostsOf, movedTo, portOf } from '../../peer/addresses.ts'
 import type { DataDirectory } from '../../peer/data-directory.ts'
 import type { OwnDescription } from '../../peer/own-records.ts'
@@ -32,6 +33,12 @@ import type { MemberSettings } from './settings.ts'
 import { unheeded } from './network-options.ts'
 import type { Asker } from './questions.ts'
 import type { Tunnelling } from './tunnelling.ts'
+
+/** What `shoal doctor` learns of the tunnel and the machine's networks. */
+interface Examination {
+  readonly findings: readonly ReportedFinding[]
+  readonly paths?: PathsReport
+}
 
 export interface LocationDeps {
   readonly clock: Clock
@@ -207,17 +214,18 @@ export class Location implements Startable, PeerMachine {
   }
 
   /** For `shoal doctor`. */
-  async examine(): Promise<Pick<DoctorReport, 'findings' | 'paths'>> {
+  async examine(): Promise<Examination> {
     const [report, networks] = await Promise.all([this.#report(doctorAnswerMs), machineNetworks()])
-    const name = this.#peer?.identity.file.name
-    const overlaps = overlapsOf(this.network, networks).map(
-      (overlap) => `on ${name}, ${overlapWords(overlap, 'later')}`,
-    )
-    const obstacles = (this.#tunnelling?.obstacles() ?? []).map(
-      ({ chain, reason }) =>
-        `the firewall of ${name} drops what comes through the tunnel (${chain}), and it could not be opened: ${reason}`,
-    )
-    const findings = [...overlaps, ...obstacles].map((text) => ({ level: 'broken', text }) as const)
+    const name = this.#peer?.identity.file.name ?? ''
+    const overlaps = overlapsOf(this.network, networks).map((overlap) => {
+      const found = overlapFinding(overlap, 'later')
+      return { ...found, cause: `on ${name}, ${found.cause}` }
+    })
+    const obstacles = (this.#tunnelling?.obstacles() ?? []).map(({ chain, reason }) => {
+      const cause = `the firewall of ${name} drops tunnel traffic (${chain}), and it could not be opened: ${reason}`
+      return about(chain, broken('firewall-blocks-tunnel', cause, 'Allow it in that chain.'))
+    })
+    const findings = [...overlaps, ...obstacles].map((found) => onNodes([name], found))
     return { ...report, findings: [...findings, ...(report?.findings ?? [])] }
   }
 
@@ -229,7 +237,7 @@ export class Location implements Startable, PeerMachine {
     return this.#peer?.peers().find(({ peer }) => peer === this.#peer?.peerId)
   }
 
-  async #report(timeoutMs: number): Promise<Required<Pick<DoctorReport, 'findings' | 'paths'>> | undefined> {
+  async #report(timeoutMs: number): Promise<Required<Examination> | undefined> {
     const asker = this.asker()
     if (asker === undefined || this.#tunnelling === undefined) return undefined
     const [{ askStandings }, { pathsReport, tunnelFindings, worthAsking }] = await Promise.all([

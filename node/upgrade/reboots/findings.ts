@@ -1,5 +1,5 @@
 // What `shoal doctor` says of turns to reboot that went wrong. Pure.
-import type { DoctorReport } from '../../base/control.ts'
+import { broken, onNodes, type ReportedFinding, warning } from '../../base/findings.ts'
 import { isOverdue } from './plan.ts'
 import { type Reboots, rebootTurnsOf } from './records.ts'
 
@@ -9,7 +9,7 @@ interface Member {
 }
 
 /** A machine that is not back stops all others; one whose turn failed only itself. */
-export function rebootFindings(reboots: Reboots, peers: readonly Member[], nowMs: number): DoctorReport['findings'] {
+export function rebootFindings(reboots: Reboots, peers: readonly Member[], nowMs: number): readonly ReportedFinding[] {
   const { past, notes } = reboots
   const missed = new Set(
     rebootTurnsOf(reboots)
@@ -20,6 +20,7 @@ export function rebootFindings(reboots: Reboots, peers: readonly Member[], nowMs
     const isMissed = missed.has(peer)
     const note = notes[name]
     if (note === undefined || (!isMissed && past[peer]?.failure === undefined)) return []
-    return [{ level: isMissed ? 'broken' : 'warning', text: `${name}: ${note}` } as const]
+    const cause = `${name}: ${note}`
+    return [onNodes([name], isMissed ? broken('reboot-overdue', cause) : warning('reboot-failed', cause))]
   })
 }

@@ -193,7 +193,7 @@ function turnNote(turn: Turn, stopsAll: boolean, nowMs: number): string {
   if (turn.stage === 'draining') return 'it is its turn to reboot: Pods under disruption budgets leave it first'
   if (turn.stage === 'returned') return 'it is back from its reboot'
   if (!isOverdue(turn, nowMs)) return 'it reboots'
-  return `it is NOT BACK from its reboot after ${minutes} minutes${stopsAll ? '; no other machine reboots until it is back or removed' : ''}`
+  return `it is NOT BACK from its reboot after ${minutes} minutes${stopsAll ? '; no other node reboots until it is back or removed' : ''}`
 }
 
 function noted(standing: Standing, view: RebootView): Reboots {

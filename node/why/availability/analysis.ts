@@ -9,9 +9,9 @@ import { changesStop, failsOver, joined, type Outcome, risksOf, stops } from './
 import { machineOf, serviceOutcomes } from './service-outcome.ts'
 
 const remedies = {
-  publicMachine: 'Add a public machine at another site, and run `shoal dns setup`.',
-  machine: 'Add a machine.',
-  addresses: 'Have DNS list the addresses of several machines, or on a LAN use a load balancer address.',
+  publicMachine: 'Add a public node at another site, and run `shoal dns setup`.',
+  machine: 'Add a node.',
+  addresses: 'Have DNS list the addresses of several nodes, or on a LAN use a load balancer address.',
   otherSite: 'Run what must stay up at another site too.',
 }
 
@@ -40,7 +40,7 @@ function serving(dependency: Dependency, layout: Layout): Dependency {
 }
 
 function hostExposure(backends: readonly ServiceName[], layout: Layout, world: World): Omit<Exposure, 'names'> {
-  if (layout.entrances.length === 0) return { risks: [], unknown: ['no public machine is alive'] }
+  if (layout.entrances.length === 0) return { risks: [], unknown: ['no public node is alive'] }
   const needed = dependenciesOf(backends, world)
     .filter(({ isBackend, pods }) => isBackend || pods.length > 0)
     .map((dependency) => serving(dependency, layout))
@@ -61,7 +61,7 @@ function siteOutcomes(machines: readonly Machine[], layout: Layout, failure: Fai
   const isLeft = ({ name }: Machine): boolean => !failure.lost.has(name)
   const hasQuorum = machines.some(({ name }) => layout.hasQuorum(name, failure))
   if (machines.some(isLeft)) return hasQuorum ? [] : [changesStop(layout, failure)]
-  if (failure.kind === 'machine') return [stops("it is the site's only machine", remedies.otherSite)]
+  if (failure.kind === 'machine') return [stops("it is the site's only node", remedies.otherSite)]
   return [stops(`it serves only its own network, ${hasQuorum ? 'with' : 'without'} a quorum`, remedies.otherSite)]
 }
 

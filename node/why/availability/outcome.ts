@@ -18,12 +18,12 @@ export const failsOver = (text: string): Outcome => ({ effect: 'failsOver', text
 export function quorumRemedy(layout: Layout, failure: Failure): string {
   if (layout.deadVoters.length > 0) return `Bring back or replace ${listed(layout.deadVoters)}.`
   if (layout.leavesMajority(failure)) {
-    return 'The other voters need it as their relay: forward 7447/udp to one of them, or add a public machine.'
+    return 'The other voters need it as their relay: forward 7447/udp to one of them, or add a public node.'
   }
   const need =
     failure.kind === 'line'
-      ? 'A quorum survives any one line with voters at three sites: add a machine or a witness elsewhere'
-      : 'A quorum survives any one machine with three voters: add machines or a witness'
+      ? 'A quorum survives the loss of one line with voters at three sites: add a node or a witness elsewhere'
+      : 'A quorum survives the loss of one node with three voters: add nodes or a witness'
   return `${need} (\`shoal token create --witness\`).`
 }
 

@@ -31,13 +31,13 @@ interface BoundClaim {
 
 const remedies = {
   comeBack: 'Set `copies` and `come_back_after` on the volume; a failover then loses the writes since the last copy.',
-  move: 'Move the volume to a public machine: `shoal volume move`.',
+  move: 'Move the volume to a public node: `shoal volume move`.',
   copy: 'Keep a copy of the volume elsewhere: raise `copies`, or copy to a bucket. See `shoal volume copies`.',
-  oneLine: 'Machines behind one line do not take over from the only public one: add a machine at a third site.',
+  oneLine: 'Nodes behind one line do not take over from the only public one: add a node at a third site.',
   byHand: 'The volume would not come back by itself: run `shoal volume recover` then.',
-  foreign: 'Use storage that several machines reach, or a `local-path` volume with copies.',
-  replica: 'Run a replica on another machine, best on a public one.',
-  placement: 'Add a machine that the Pod may run on, or loosen its placement.',
+  foreign: 'Use storage that several nodes reach, or a `local-path` volume with copies.',
+  replica: 'Run a replica on another node, preferably a public one.',
+  placement: 'Add a node that the Pod may run on, or loosen its placement.',
 }
 
 /** The name of the Pod's machine. */
@@ -74,7 +74,7 @@ function volumeOutcome({ claim, volume }: BoundClaim, { world, layout, failure: 
   const isOnLoneServer = homeOf(volume) === layout.lonePublicMachine
   if (isOnLoneServer && !isOn(oneLineSetting, claim, storageClass)) return stays(remedies.oneLine)
   if (isUnfenced(volume)) return stays(remedies.byHand)
-  if (afterMs === undefined) return failsOver(`the volume ${name} begins empty elsewhere`)
+  if (afterMs === undefined) return failsOver(`the volume ${name} starts empty elsewhere`)
   const isInReach = (holder: string): boolean =>
     layout.machines.has(holder) ? !lost.has(holder) : placeSecretOf(holder) !== undefined
   const hasCopy = copiesOf(volume).some(({ holder, damage }) => damage === undefined && isInReach(holder))
@@ -107,7 +107,7 @@ function replacement(service: string, pod: Pod, scenario: Scenario): readonly Ou
     mayRunOn(pod, node) && claims.every((one) => local.includes(one) || reaches(one.volume, node))
   const candidates = () =>
     layout.machines.values().filter(({ name, node }) => !failure.lost.has(name) && node !== undefined && fits(node))
-  if (candidates().next().done) return [stops(`no other machine can run ${service}`, remedies.placement)]
+  if (candidates().next().done) return [stops(`no other node can run ${service}`, remedies.placement)]
   if (!layout.leavesMajority(failure) || !candidates().some(({ name }) => layout.hasQuorum(name, failure))) {
     return [stops(`${service} runs only there, and no quorum is left to replace it`, quorumRemedy(layout, failure))]
   }

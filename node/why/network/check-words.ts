@@ -1,18 +1,39 @@
 // Puts the results of the Pod network check into words, for `shoal doctor` and `shoal add`. Pure.
 import type { PodNetworkCheck } from '../../base/control.ts'
+import type { FindingCode } from '../../base/finding-codes.ts'
+import { broken, onNodes, type ReportedFinding } from '../../base/findings.ts'
 
 /** What does not work on one machine, each with its likely cause. */
-export function podNetworkProblems(check: PodNetworkCheck): readonly string[] {
+export function podNetworkProblems(check: PodNetworkCheck): readonly ReportedFinding[] {
   if ('unchecked' in check) return []
-  const nodesWith = (size: string): string =>
-    check.pods.flatMap(({ node, packets }) => (packets === size ? [node] : [])).join(', ')
+  const nodesWith = (size: string): readonly string[] =>
+    check.pods.flatMap(({ node, packets }) => (packets === size ? [node] : []))
   const [unreached, smallOnly] = [nodesWith('none'), nodesWith('small')]
-  const problems: string[] = []
-  if (!check.dns) problems.push("cannot resolve names: check that node's firewall for rules that drop UDP port 53")
-  if (!check.service) problems.push('cannot reach the Service "kubernetes": check the firewalls for the API\'s port')
-  if (unreached !== '') problems.push(`cannot reach Pods on ${unreached}: check the firewalls' forwarding rules`)
-  if (smallOnly !== '') problems.push(`lose large packets to or from Pods on ${smallOnly}: check the MTU of the path`)
-  return problems.map((problem) => `Pods on ${check.node} ${problem}`)
+  const problems: ReportedFinding[] = []
+  const add = (code: FindingCode, others: readonly string[], fault: string, remedy: string): void => {
+    problems.push(
+      onNodes([...new Set([check.node, ...others])], broken(code, `Pods on ${check.node} ${fault}`, remedy)),
+    )
+  }
+  if (!check.dns)
+    add('pod-dns-failed', [], 'cannot resolve names', "Check that node's firewall for rules that drop UDP port 53.")
+  if (!check.service)
+    add('pod-service-failed', [], 'cannot reach the Service "kubernetes"', "Check the firewalls for the API's port.")
+  if (unreached.length > 0)
+    add(
+      'pod-traffic-dropped',
+      unreached,
+      `cannot reach Pods on ${unreached.join(', ')}`,
+      "Check the firewalls' forwarding rules.",
+    )
+  if (smallOnly.length > 0)
+    add(
+      'path-mtu',
+      smallOnly,
+      `lose large packets to or from Pods on ${smallOnly.join(', ')}`,
+      'Check the MTU of the path.',
+    )
+  return problems
 }
 
 /** Where everything works, and what was not checked. `checks` is undefined if the daemon has sent none. */

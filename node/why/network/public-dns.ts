@@ -1,6 +1,8 @@
 // What keeps the DNS records of hosts from following the nodes, as node/public-dns has noted it. Pure.
+import type { FindingCode } from '../../base/finding-codes.ts'
+import { about, broken } from '../../base/findings.ts'
 import { dnsLabel, dnsName, dnsNamespace, type DnsProblem, readDnsStatus } from '../../public-dns/model/status.ts'
-import { about, type Answer, broken, type Cause } from '../answer.ts'
+import type { Answer, Cause } from '../answer.ts'
 import { type Item, kinds } from '../kinds.ts'
 import { oncePerWorld, type World } from '../world.ts'
 
@@ -9,17 +11,18 @@ export const dnsStatusIn = oncePerWorld((world) =>
   readDnsStatus(world.marked(kinds.configMaps, dnsNamespace, dnsLabel)?.[0]),
 )
 
-function causesOf(problem: DnsProblem | undefined): readonly Cause[] {
+function causesOf(problem: DnsProblem | undefined, code: FindingCode = 'dns-record'): readonly Cause[] {
   if (problem === undefined) return []
-  const { level, what, remedy, detail } = problem
-  return [{ level, what, remedy, ...(detail === undefined ? {} : { figures: [detail] }) }]
+  const { level: severity, what: cause, remedy, detail } = problem
+  return [{ code, severity, cause, remedy, ...(detail === undefined ? {} : { figures: [detail] }) }]
 }
 
 /** What is wrong with the records of one host. */
 export function recordCauses(host: string, world: World): readonly Cause[] {
   const status = dnsStatusIn(world)
   const entry = status?.hosts.find((one) => one.host === host)
-  return causesOf(entry?.problem ?? (entry?.state === 'pending' ? status?.problem : undefined))
+  if (entry?.problem !== undefined) return causesOf(entry.problem)
+  return entry?.state === 'pending' ? causesOf(status?.problem, 'dns-updates') : []
 }
 
 /** The same from the events of its Ingress, for users who may not read the status. Undefined if there are none. */
@@ -27,7 +30,7 @@ export function recordCausesByEvents(host: string, owner: Item, world: World): r
   const last = world
     .eventsOf(owner, 'DnsPublished')
     .findLast(({ source, message = '' }) => source?.component === 'public-dns' && message.split(' ').includes(host))
-  return last && (last.type === 'Warning' ? [broken(`${host} has a problem in DNS`, last.message)] : [])
+  return last && (last.type === 'Warning' ? [broken('dns-record', `${host} has a problem in DNS`, last.message)] : [])
 }
 
 /** The provider, and each host of the surveyed namespaces. */
@@ -37,7 +40,7 @@ export function whyPublicDns(world: World): readonly Answer[] {
   const hosts = status.hosts.filter((one) => one.unusedSinceMs === undefined && world.surveys(one.namespace))
   const general = [status, ...status.nodes].flatMap(({ problem }) => problem ?? [])
   const causes = [
-    ...general.flatMap((problem) => causesOf(problem).map((cause) => about(problem.reason, cause))),
+    ...general.flatMap((problem) => causesOf(problem, 'dns-updates').map((cause) => about(problem.reason, cause))),
     ...hosts.flatMap(({ host, problem }) => causesOf(problem).map((cause) => about(host, cause))),
   ]
   const subject = { kind: { ...kinds.configMaps, kind: 'DNS records' }, namespace: dnsNamespace, name: dnsName }

@@ -1,7 +1,10 @@
 // Explains scheduled backups that failed, are overdue, or could not be restored on trial. Pure.
 import { type BackupReport, isOverdue, reportLabel, reportLease, reportOf } from '../../backup/model/report.ts'
+import type { FindingCode } from '../../base/finding-codes.ts'
+import { about, broken } from '../../base/findings.ts'
+import { outputMarks } from '../../base/output-marks.ts'
 import { ageWords, confirmedFailure } from '../../copies/api.ts'
-import { about, type Answer, broken, type Cause } from '../answer.ts'
+import type { Answer, Cause } from '../answer.ts'
 import { type Kind, kinds } from '../kinds.ts'
 import type { World } from '../world.ts'
 
@@ -9,13 +12,13 @@ const leases: Kind = { kind: 'Lease', root: '/apis/coordination.k8s.io/v1', reso
 
 const scheduleCommand = '`shoal backup LOCATION --every INTERVAL`'
 
-/** A reason without credentials or restic's output, since notifications send `what`. `figures` has all of it. */
+/** A reason without credentials or restic's output, since notifications send the cause. `figures` has all of it. */
 export const sendable = (reason: string): string =>
-  reason.replace(/: restic says: .*/s, '').replaceAll(/(?<=\/\/)[^\s/]*@/g, '')
+  reason.replace(new RegExp(`: ${outputMarks.restic}.*`, 's'), '').replaceAll(/(?<=\/\/)[^\s/]*@/g, '')
 
-function withReason(what: string, reason: string, remedy: string): Cause {
+function withReason(code: FindingCode, what: string, reason: string, remedy: string): Cause {
   const shown = sendable(reason)
-  return { ...broken(`${what}: ${shown}`, remedy), figures: shown === reason ? [] : [reason] }
+  return { ...broken(code, `${what}: ${shown}`, remedy), figures: shown === reason ? [] : [reason] }
 }
 
 function savingCause(report: BackupReport, nowMs: number): Cause | undefined {
@@ -23,25 +26,28 @@ function savingCause(report: BackupReport, nowMs: number): Cause | undefined {
   const newest = savedAt === undefined ? 'there is none yet' : `the newest is ${ageWords(savedAt, nowMs)} old`
   if (failure !== undefined)
     return withReason(
+      'backup-failed',
       `The scheduled backup failed (${newest})`,
       failure,
-      'Check that the location is reachable from every full peer and has space; Shoal retries within ten minutes. ' +
+      'Check that the location is reachable from every node and has space; Shoal retries within ten minutes. ' +
         `To change the location or credentials, run ${scheduleCommand} again.`,
     )
   if (isOverdue(report, nowMs))
     return broken(
+      'backup-overdue',
       `The scheduled backup is overdue: ${newest}, and one is due every ${every}`,
       'Check with `shoal status` that the cluster has a quorum, and that the backup location responds.',
     )
   if (lacking === undefined) return undefined
   const remedy = `\`shoal status\` names them, with the cause. Fix that, then wait for the next backup or run ${scheduleCommand} again.`
-  return { ...broken('The newest backup lacks volumes or images', remedy), figures: [lacking] }
+  return { ...broken('backup-incomplete', 'The newest backup lacks volumes or images', remedy), figures: [lacking] }
 }
 
 function trialCause({ trial }: BackupReport): Cause | undefined {
   const failure = confirmedFailure(trial)
   if (failure === undefined) return undefined
   const cause = withReason(
+    'backup-trial-failed',
     'The trial restore of a backup failed',
     failure.reason,
     'Check the backup location; Shoal repeats the trial. Backups share the data of volumes and images, so if that is ' +

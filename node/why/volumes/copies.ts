@@ -1,8 +1,9 @@
 // Explains what is wrong with the copies of a volume, with a remedy for each cause. Pure.
+import { about, broken, note, waiting } from '../../base/findings.ts'
 import { holderWords } from '../../copies/api.ts'
 import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
 import { isUnreachable } from '../../objects/pods/tolerations.ts'
-import { about, broken, type Cause, note, waiting } from '../answer.ts'
+import type { Cause } from '../answer.ts'
 import { kinds } from '../kinds.ts'
 import { whyNode } from '../node.ts'
 import { ifThere, type World } from '../world.ts'
@@ -13,7 +14,7 @@ import { overdueWords } from './overview.ts'
 const remedies: Record<CopyFault['kind'] | 'overdue', string> = {
   alone: 'Add a node, or set shoal.dev/copy-to-bucket on the claim.',
   full: 'Free disk space there, or add a node.',
-  holder: 'Shoal tries again by itself. `shoal doctor` says whether the machines reach each other.',
+  holder: 'Shoal retries. `shoal doctor` checks the connections between the nodes.',
   volume: 'Fix the cause that `shoal status` shows, such as a failing hook or a full disk. Shoal tries again.',
   damaged: 'Shoal makes a new copy by itself. Check the disk or bucket that stores it.',
   unread: "`shoal doctor` checks the nodes' connections and their versions of restic.",
@@ -35,7 +36,8 @@ function causeOf(faults: readonly CopyFault[], overdue: readonly string[], world
     .flatMap(({ kind, holder }) => (kind === 'holder' ? (ifThere(world.get(kinds.nodes, '', holder)) ?? []) : []))
     .filter(isUnreachable)
   const behind = lostNodes.length === faults.length ? lostNodes.map((node) => whyNode(node, world)) : []
-  return { ...(overdue.length > 0 ? broken : waiting)(what, remedy), figures, behind }
+  const found = overdue.length > 0 ? broken('copy-overdue', what, remedy) : waiting('copy-failed', what, remedy)
+  return { ...found, figures, behind }
 }
 
 /** The causes for a volume; none if its copies are well, or it is to have none. */
@@ -48,5 +50,5 @@ export function copyCauses(volume: PersistentVolume | undefined, world: World): 
   if (others.length + overdue.length > 0) causes.push(causeOf(others, overdue, world))
   if (trials !== undefined) causes.push(about('trial restore', causeOf(trials, [], world)))
   if (causes.length > 0 || health.lack === undefined) return causes
-  return [note(`It has fewer copies than it asks for: ${health.lack}`)]
+  return [note('copies-too-few', `It has fewer copies than it asks for: ${health.lack}`)]
 }

@@ -46,7 +46,7 @@ function* faultsOf(
   holders: readonly string[],
   lack: string | undefined,
 ): Generator<CopyFault> {
-  if (holders.length === 0) yield { kind: 'alone', holder: '', phrase: lack ?? 'nobody can hold a copy' }
+  if (holders.length === 0) yield { kind: 'alone', holder: '', phrase: lack ?? 'no node can hold a copy' }
   for (const { kind, holder, reason } of recordOf(volume).failures)
     if (holders.includes(holder)) yield { kind, holder, phrase: `${holderWords(holder)} got no copy: ${reason}` }
   for (const { holder, damage, readFailure, trial, retiredAt } of repositoriesOf(volume)) {
@@ -54,7 +54,7 @@ function* faultsOf(
     const copy = `the copy that ${holderWords(holder)} holds`
     const failure = confirmedFailure(trial)
     if (damage !== undefined)
-      yield { kind: 'damaged', holder, phrase: `${copy} is damaged, and is made anew: ${damage}` }
+      yield { kind: 'damaged', holder, phrase: `${copy} is damaged, and is being replaced: ${damage}` }
     else if (failure !== undefined && holders.includes(holder))
       yield { kind: 'trial', holder, phrase: `${copy} failed its trial restore: ${failure.reason}` }
     if (readFailure !== undefined) yield { kind: 'unread', holder, phrase: `${copy} does not count: ${readFailure}` }

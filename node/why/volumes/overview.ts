@@ -1,6 +1,7 @@
 // The size of each volume that Shoal made and how its copies stand, for `status`, `doctor`, metrics and the dashboard,
 // which so say the same. Pure.
 import { compareTexts } from '../../../protocol/base/text-order.ts'
+import { broken, quoting, reported, type ReportedFinding, warning } from '../../base/findings.ts'
 import type { CopyStatus, DeletedVolumeStatus, VolumesStatus, VolumeStatus } from '../../base/volume-status.ts'
 import type { Node, PersistentVolume } from '../../objects/generated/core-v1.ts'
 import { isUnreachable } from '../../objects/pods/tolerations.ts'
@@ -107,27 +108,24 @@ export function volumesStatusOf(
   }
 }
 
-/** Something that `shoal doctor` says. */
-export interface CopyFinding {
-  readonly level: 'broken' | 'warning'
-  readonly text: string
-}
-
 /** So many volumes are named one by one; the rest is counted. */
 const namedMost = 5
 
 /** What is wrong with copies, in a few sentences however many volumes there are. */
-export function copyFindings({ used }: Pick<VolumesStatus, 'used'>): readonly CopyFinding[] {
-  const findings = used.flatMap(({ claim, peer, copy }): readonly CopyFinding[] => {
+export function copyFindings({ used }: Pick<VolumesStatus, 'used'>): readonly ReportedFinding[] {
+  const findings = used.flatMap(({ claim, peer, copy }): readonly ReportedFinding[] => {
     const complaint = copyComplaint(copy)
     if (complaint === undefined) return []
-    return [
-      { level: copy?.isOverdue === true ? 'broken' : 'warning', text: `the volume ${claim} on ${peer}: ${complaint}` },
-    ]
+    const [namespace = '', name = ''] = claim.split('/')
+    const cause = `the volume ${claim} on ${peer}`
+    const found = copy?.isOverdue === true ? broken('copy-overdue', cause) : warning('copy-failed', cause)
+    return [reported([{ kind: 'PersistentVolumeClaim', namespace, name }], quoting(found, complaint))]
   })
   if (findings.length <= namedMost + 1) return findings
   const rest = findings.slice(namedMost)
-  const overdue = rest.filter(({ level }) => level === 'broken').length
+  const overdue = rest.filter(({ severity }) => severity === 'broken').length
   const text = `the copies of ${rest.length} more volumes are in trouble, ${overdue} of them overdue: shoal volume list`
-  return [...findings.slice(0, namedMost), { level: overdue > 0 ? 'broken' : 'warning', text }]
+  const found = overdue > 0 ? broken('copy-overdue', text) : warning('copy-failed', text)
+  const claims = rest.flatMap(({ subjects }) => subjects)
+  return [...findings.slice(0, namedMost), reported(claims, found)]
 }

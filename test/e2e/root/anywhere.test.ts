@@ -317,7 +317,7 @@ describe('e2e / anywhere', function () {
     equal(status, 0, stdout)
     match(
       stdout,
-      /warning: peer-2 and peer-4 speak through peer-1.*peer-2 is behind a port-restricted NAT, and peer-4 is behind a .*symmetric.*forward UDP port 7447/,
+      /warning: peer-2 and peer-4 are relayed through peer-1.*peer-2 is behind a port-restricted NAT, and peer-4 is behind a .*symmetric.*forward UDP port 7447/,
     )
     await homes.shapeLine(home, goodLine)
   })

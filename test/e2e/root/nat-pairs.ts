@@ -49,7 +49,7 @@ export function everyPair(places: readonly Placement[]): void {
     match(
       stdout,
       new RegExp(
-        `warning: ${blocked} reaches peer-1 over TCP.*the network of ${blocked} lets no UDP out: allow UDP to port 7447`,
+        `warning: ${blocked} reaches peer-1 over TCP.*the network of ${blocked} blocks outgoing UDP. Allow UDP to port 7447`,
       ),
     )
   })

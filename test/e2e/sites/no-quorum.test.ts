@@ -40,7 +40,7 @@ describe('e2e / sites / no quorum', () => {
       await site.cluster.local.killMachine(site.server)
       await site.cluster.local.startMachine(site.server)
       ok((await toldAgeSeconds()) > before)
-      match((await doctor()).stdout, /no majority[^]*if one machine or line fails/)
+      match((await doctor()).stdout, /no quorum: [^]*if one node or line fails/)
     })
     await until('the warning to end', async () => (await warning()) === '')
     doesNotMatch(await why(), /no quorum/)

@@ -61,7 +61,7 @@ describe('e2e / why', function () {
 
   it('a Pod that is too large, a claim without its class, and a namespace that does not go', async () => {
     await says(
-      /^No Node can take it: it asks for 4096 CPU, and the most that is free is \d+m?\n {2}\S+: \d+m? free of \d+/,
+      /^No Node can take it: it requests 4096 CPU, and the most that is free is \d+m?\n {2}\S+: \d+m? free of \d+/,
       'large',
     )
     await says(/Its StorageClass "standard" does not exist/, 'classless')
@@ -79,7 +79,7 @@ describe('e2e / why', function () {
   it('a Service whose port no Pod has, and URLs through the proxy', async () => {
     const url = (path: string): string => `http://${cluster.address(cluster.names[0] ?? '')}${path}`
     await says(
-      /has the rule \/index\.html to the Service web, which is well\.\nok {2}It answers 200\.\nAll is well\.\n$/,
+      /has the rule \/index\.html to the Service web, which is healthy\.\nok {2}It answers 200\.\nAll is well\.\n$/,
       url('/index.html'),
     )
     await says(/^No Pod has a port named "http"/, 'service/named')

@@ -17,7 +17,7 @@ describe('e2e / no quorum, through followers and guests', function () {
     const [follower = ''] = await named(cluster, 'peer-1', 'follower')
     const [guest = ''] = await named(cluster, 'peer-1', 'guest')
     const doctor = await cluster.shoal('doctor', '--data-dir', cluster.dataDirectory(follower))
-    match(doctor.stdout, /if one machine or line fails:\n {2}site .*: survives any one/)
+    match(doctor.stdout, /if one node or line fails:\n {2}site .*: survives any one/)
     const warningThrough = async (name: string): Promise<string> => {
       const server = ['--server', `https://${cluster.address(name)}:6443`, '--tls-server-name', 'kubernetes']
       return (await cluster.kubectlOn(follower, ['get', 'nodes', ...server])).stderr

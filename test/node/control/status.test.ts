@@ -55,7 +55,7 @@ describe('control / status', () => {
     const troubles = (more: Partial<StatusInput>): readonly (readonly [string, string])[] =>
       clusterStatus({ ...input, ...more }).peers.flatMap((peer) => (peer.trouble === undefined ? [] : [[peer.name, peer.trouble] as const]))
     deepEqual(troubles({}), [])
-    deepEqual(troubles({ leased: false }), [['alpha', 'it has no lease of a majority: Pods that need one do not run on it']])
+    deepEqual(troubles({ leased: false }), [['alpha', 'it has no lease from a quorum: Pods that need one do not run on it']])
     const joinedAnew = new Map([['b', 0]])
     deepEqual(troubles({ joinedAnew }), [['beta', 'its log was lost: at 1970-01-01T00:00:00Z it joined anew under a new id']])
     deepEqual(troubles({ joinedAnew, nowMs: 25 * 3_600_000 }), [])
@@ -69,7 +69,7 @@ describe('control / status', () => {
     const copyOf = (peer: string): ReturnType<StatusInput['copyOf']> => (peer === 'b' ? { refused: '192.0.2.9', kept: '192.0.2.2' } : undefined)
     deepEqual(troubles({ copyOf }), [['beta', 'another machine (192.0.2.9) showed the key of this one (192.0.2.2) and was refused']])
     const pressed = [{ metadata: { name: 'beta' }, status: { conditions: [{ type: 'DiskPressure', status: 'True', message: 'kubelet has disk pressure' }] } }] as unknown as StatusInput['nodes']
-    deepEqual(troubles({ nodes: pressed }), [['beta', 'kubelet has disk pressure']])
+    deepEqual(troubles({ nodes: pressed }), [['beta', 'Its disk is nearly full, and it evicts Pods']])
   })
 
   it('says of a guest what it is, where it leads to the API, and no lag: it has no log', () => {
@@ -79,7 +79,9 @@ describe('control / status', () => {
     deepEqual(of('alpha'), seen)
     const told = clusterStatus({ ...guest, self: 'gast' }).peers.map(({ role }) => role)
     deepEqual(told, ['leader', 'peer', 'guest', 'peer', 'peer', 'witness'])
-    deepEqual(of('gast'), { ...seen, pid: 77, trouble: 'it has no lease of a majority: Pods that need one do not run on it' })
+    const { finding, ...own } = of('gast') ?? {}
+    deepEqual([finding?.code, finding?.subjects[0]?.name], ['no-lease', 'gast'])
+    deepEqual(own, { ...seen, pid: 77, trouble: 'it has no lease from a quorum: Pods that need one do not run on it' })
   })
 
   it('knows no leader and no lag before the engine has spoken', () => {

@@ -77,7 +77,7 @@ describe('kubelet / abilities / in the kubelet', () => {
     return {
       pod,
       why: inabilityCauses(pod)
-        .map(({ what, remedy }) => `${what} | ${remedy}`)
+        .map(({ cause }) => cause)
         .join(),
     }
   }
@@ -85,23 +85,20 @@ describe('kubelet / abilities / in the kubelet', () => {
   it('a Pod waits for its user namespace', async () => {
     const { pod, why } = await explained(isolated)
     equal(pod.status?.phase, 'Pending')
-    equal(
-      why,
-      'User namespaces (hostUsers: false) are not supported on its Node n1: Shoal runs without root, and has no ids to give to Pods | Run it as root.',
-    )
+    match(why, /^Its Node n1 lacks a feature: .*User namespaces .*: Shoal runs without root.*\. Run it as root\.$/)
   })
 
   it('a Pod with strict groups is refused, as in Kubernetes', async () => {
     const { pod, why } = await explained(strict)
     deepEqual([pod.status?.phase, pod.status?.reason], ['Failed', 'SupplementalGroupsPolicyNotSupported'])
-    match(why, /would add the groups of the image \| Install containerd 2\.0 or later\.$/)
+    match(why, /would add the groups of the image\. Install containerd 2\.0 or later\.$/)
     deepEqual((await eventually('the Node', () => bench.node())).status?.features, { supplementalGroupsPolicy: false })
   })
 
   it('a Pod with an image as a volume starts once the runtime is newer, and its image is pulled like that of a container', async () => {
     match(
       (await explained(withImage)).why,
-      /containerd 1\.0-fake cannot mount them \| Install containerd 2\.1 or later\.$/,
+      /containerd 1\.0-fake cannot mount them\. Install containerd 2\.1 or later\.$/,
     )
     bench.runtime.versionText = '2.1.0'
     bench.runtime.failures.set('pullImage', 'not found')

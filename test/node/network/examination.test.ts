@@ -38,17 +38,20 @@ describe('network / examination', () => {
         'UDP port 8472',
       ).map(({ text }) => text)
     deepEqual(texts(['tunnel']), [
-      'packets for Pods of bee do not arrive: a firewall drops UDP port 8472, there or on the way',
+      'packets for Pods of bee do not arrive: a firewall drops UDP port 8472, there or on the way. Open it in the firewalls between the nodes.',
     ])
     deepEqual(texts(['kubelet', 'tunnel']), [
-      'TCP port 10250 of bee (192.0.2.2) is closed: its logs, measures, images and `exec` are not to be had from here',
+      'TCP port 10250 of bee (192.0.2.2) is closed: its logs, metrics, images and `exec` are unavailable. Open it in the firewalls between the nodes.',
     ])
     deepEqual(
-      findings('ant', [], [{ chain: 'inet firewalld filter_INPUT', reason: 'nft failed: not permitted' }], ''),
+      findings('ant', [], [{ chain: 'inet firewalld filter_INPUT', reason: 'nft failed: not permitted' }], '').map(
+        ({ code, cause }) => ({ code, cause }),
+      ),
       [
         {
-          level: 'broken',
-          text: 'the firewall of ant drops packets of Pods (inet firewalld filter_INPUT), and it could not be opened: nft failed: not permitted',
+          code: 'firewall-blocks-pods',
+          cause:
+            'the firewall of ant drops packets of Pods (inet firewalld filter_INPUT), and it could not be opened: nft failed: not permitted',
         },
       ],
     )

@@ -1,8 +1,10 @@
 // Which messages a cluster sends, and what it remembers, while peers, networks and receivers fail.
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import fc from 'fast-check'
-import { diskProblems, fromDoctor, type Sighting } from '../../../node/notify/model/problem.ts'
+import { fromDoctor } from '../../../node/notify/model/node-problems.ts'
+import { diskProblems, type Sighting } from '../../../node/notify/model/problem.ts'
 import { crashOf, receiverWith } from '../../support/notify/fixtures.ts'
+import { droppedPackets } from './faults.ts'
 import { SimulatedPeers } from './simulated-peers.ts'
 
 const broken = (name: string): Sighting => ({ problem: crashOf(name), level: 'broken' })
@@ -221,7 +223,7 @@ describe('notify / monitor', () => {
   })
 
   it('leaves out what doctor says of a dead machine', async () => {
-    peers.ownProblems.set('b', [fromDoctor('TCP port 10250 of c is closed', peers.names)])
+    peers.ownProblems.set('b', droppedPackets('c').map(fromDoctor))
     peers.kill('c')
     await peers.pass(4)
     deepEqual(peers.titles, ['Problem: Node c: It cannot be reached from a'])

@@ -50,8 +50,10 @@ export class SimulatedPeers {
     return this.sent.map(({ status }) => status)
   }
 
-  async start(name: string): Promise<void> {
+  /** `history` replaces the one on its disk. */
+  async start(name: string, history?: History): Promise<void> {
     this.kill(name)
+    if (history !== undefined) this.#disks.set(name, { history, aliveMs: this.clock.wallMs() })
     const monitor = new Monitor(this.#depsOf(name))
     await monitor.start()
     this.#running.set(name, monitor)

@@ -8,7 +8,7 @@ import { ingresses, leases, secrets } from '../../../node/client/resource-types.
 import { SharedObjects } from '../../../node/client/shared-objects.ts'
 import { validity } from '../../../node/identity/certificates.ts'
 import type { Problem } from '../../../node/notify/model/problem.ts'
-import { safeLine, withoutOutput } from '../../../node/notify/model/redaction.ts'
+import { safeLine } from '../../../node/notify/model/redaction.ts'
 import { surveyor } from '../../../node/notify/survey.ts'
 import { type Item, type Kind, kinds } from '../../../node/why/kinds.ts'
 import { ApiFixture } from '../../support/api/api-fixture.ts'
@@ -158,12 +158,6 @@ describe('notify / survey', function () {
 })
 
 describe('notify / redaction', () => {
-  it('drops the output of probes and hooks, and commands', () => {
-    equal(withoutOutput('It is not ready: Readiness probe failed: hunter2'), 'It is not ready: Readiness probe failed')
-    equal(withoutOutput('Container a waits: PostStartHookError: hunter2'), 'Container a waits')
-    equal(withoutOutput('It cannot be started: its image has no program db -p hunter2'), 'It cannot be started')
-  })
-
   it('drops the credentials and queries of URLs', () => {
     equal(safeLine('to s3://key:a/b@c@bucket.test/x?token=1 failed'), 'to s3://bucket.test/x failed')
   })

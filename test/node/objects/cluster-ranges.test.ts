@@ -2,6 +2,7 @@
 // way.
 import { deepEqual, equal, match, ok, throws } from 'node:assert/strict'
 import { defaultNetwork, defaultTunnelRange, earlierNetwork } from '../../../node/base/cluster-network.ts'
+import { reported } from '../../../node/base/findings.ts'
 import {
   chooseNetwork,
   freeTunnelRange,
@@ -9,7 +10,7 @@ import {
   type NetworkOptions,
   overlapError,
   overlapsOf,
-  overlapWords,
+  overlapFinding,
   readNetwork,
 } from '../../../node/objects/cluster-ranges.ts'
 import { networkSettingInvalid, rangeOverlaps, rangesCollide } from '../../../node/objects/errors.ts'
@@ -20,6 +21,8 @@ const none: NetworkOptions = { overlay: '', podRange: '', serviceRange: '', node
 const choose = (given: Partial<NetworkOptions>) => chooseNetwork({ ...none, ...given })
 const lan = (cidr: string): MachineNetwork => ({ device: 'eth0', cidr, isOnLink: true })
 const route = (cidr: string): MachineNetwork => ({ device: 'tun0', cidr })
+
+const overlapWords = (...args: Parameters<typeof overlapFinding>): string => reported([], overlapFinding(...args)).text
 
 describe('objects / cluster ranges / choosing', () => {
   it('no option gives the defaults, and VXLAN has no tunnel', () => {

@@ -19,7 +19,7 @@ function leaseWith(fields: object) {
 
 const said = (fields: object, hours = 1, namespace = ''): string =>
   whyAll([namespace], worldOf([leaseWith(fields)], hoursLater(hours)))
-    .flatMap(({ causes }) => causes.map(({ what, remedy }) => `${what} | ${remedy}`))
+    .flatMap(({ causes }) => causes.map(({ cause, remedy }) => `${cause} | ${remedy}`))
     .join('\n')
 
 describe('why / backups', () => {

@@ -2,7 +2,7 @@
 // restarts.
 import { deepEqual, doesNotMatch, equal, match } from 'node:assert/strict'
 import type { Container, Pod } from '../../../node/objects/generated/core-v1.ts'
-import { levelOf } from '../../../node/why/answer.ts'
+import { severityOf } from '../../../node/why/answer.ts'
 import type { Cause } from '../../../node/why/answer.ts'
 import type { Item } from '../../../node/why/kinds.ts'
 import { whyPod } from '../../../node/why/pod.ts'
@@ -12,7 +12,7 @@ import { KubeletBench } from '../../support/kubelet/kubelet-bench.ts'
 
 const main: Container = { name: 'main', image: 'busybox' }
 const textOf = (causes: readonly Cause[]): string =>
-  causes.map(({ what, figures = [], remedy }) => [what, ...figures, remedy].join(' | ')).join('\n')
+  causes.map(({ cause, figures = [], remedy }) => [cause, ...figures, remedy].join(' | ')).join('\n')
 const restartsOf = (pod: Pod | undefined): number => pod?.status?.containerStatuses?.[0]?.restartCount ?? 0
 
 describe('why / pod', () => {
@@ -49,7 +49,7 @@ describe('why / pod', () => {
           textOf(causesOf(pod)),
           /^Container main fails its probe and is therefore restarted, \d times? so far: Liveness probe failed: stuck \| Its livenessProbe runs `check` every 3 s/,
         )
-        equal(levelOf(causesOf(pod)), 'broken')
+        equal(severityOf(causesOf(pod)), 'broken')
         return restartsOf(pod) === 5
       },
       1_000,
@@ -57,7 +57,12 @@ describe('why / pod', () => {
     deepEqual([states.has('running'), states.has('waiting')], [true, true])
 
     failProbes(0)
-    await bench.until('it has outlasted its earlier runs', 'probed', (pod) => levelOf(causesOf(pod)) === 'note', 5_000)
+    await bench.until(
+      'it has outlasted its earlier runs',
+      'probed',
+      (pod) => severityOf(causesOf(pod)) === 'note',
+      5_000,
+    )
     match(textOf(causesOf(await bench.pod('probed'))), /runs again, and was restarted \d+ s ago/)
     await bench.until('that is long ago', 'probed', (pod) => causesOf(pod).length === 0, 60_000)
   })
@@ -83,7 +88,8 @@ describe('why / pod', () => {
     await bench.until(
       'both are told',
       'two',
-      (pod) => /Container short does not stay up: it ended with status 0.*end by itself/.test(textOf(causesOf(pod))),
+      (pod) =>
+        /Container short does not stay up: it ended with status 0.*must keep running/.test(textOf(causesOf(pod))),
       200,
     )
     doesNotMatch(textOf(causesOf(await bench.pod('two'))), /short fails its probe/)
@@ -108,7 +114,7 @@ describe('why / pod', () => {
       'waits',
       (pod) => textOf(causesOf(pod)) === 'Init container wait-for-db still runs, and the others wait for it | ',
     )
-    equal(levelOf(causesOf(await bench.pod('waits'))), 'waiting')
-    await bench.until('it has lasted', 'waits', (pod) => levelOf(causesOf(pod)) === 'broken', 60_000)
+    equal(severityOf(causesOf(await bench.pod('waits'))), 'waiting')
+    await bench.until('it has lasted', 'waits', (pod) => severityOf(causesOf(pod)) === 'broken', 60_000)
   })
 })

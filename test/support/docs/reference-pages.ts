@@ -5,6 +5,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { declaredErrors, type ErrorKind, type ErrorSpec } from '../../../node/base/errors.ts'
+import { findingCodes } from '../../../node/base/finding-codes.ts'
 import type { MetricSpec } from '../../../node/base/metrics.ts'
 import type { OptionSpec } from '../../../node/base/options.ts'
 import { verbs } from '../../../node/cli/verbs/registry.ts'
@@ -73,6 +74,18 @@ export async function errorsPage(): Promise<string> {
   return `# Errors\n\nGenerated from the declarations (\`npm run docs\`). A message says what is wrong with the particulars; this page says what to do.\n\n| code | exit status | remedy |\n| --- | --- | --- |\n${rows.join('\n')}\n`
 }
 
+const codesHeading = '## Codes\n'
+
+/** docs/findings.md: what people have written above the codes stays. */
+function findingsPage(): string {
+  const sections = Object.entries(findingCodes).map(([title, codes]) => {
+    const rows = Object.entries(codes).map(([code, meaning]) => `| \`${code}\` | ${cell(meaning)} |\n`)
+    return `### ${title}\n\n| Code | Meaning |\n| --- | --- |\n${rows.join('')}`
+  })
+  const [guide = ''] = readFileSync(join(root, 'docs/findings.md'), 'utf8').split(codesHeading)
+  return `${guide}${codesHeading}\nGenerated from the declarations (\`npm run docs\`).\n\n${sections.join('\n')}`
+}
+
 const metricsHeading = '## All metrics\n'
 
 /** docs/metrics.md: what people have written above the table stays. */
@@ -98,6 +111,7 @@ export async function referencePages(): Promise<ReadonlyMap<string, string>> {
     ['docs/commands.md', commandsPage(verbs)],
     ['docs/options.md', await optionsPage()],
     ['docs/errors.md', await errorsPage()],
+    ['docs/findings.md', findingsPage()],
     ['docs/metrics.md', await metricsPage()],
     ['docs/security.md', securityPage()],
   ])

@@ -1,4 +1,5 @@
 // Receivers, problems and messages for tests of notifications.
+import { broken } from '../../../node/base/findings.ts'
 import { type Message, messageFor } from '../../../node/notify/model/message.ts'
 import { type Problem, problemOf } from '../../../node/notify/model/problem.ts'
 import type { Receiver } from '../../../node/notify/model/receivers.ts'
@@ -21,7 +22,7 @@ export const receiverWith = (fields: Partial<Receiver>): Receiver => ({
 
 /** The problem of a Deployment in the namespace shop. */
 export const crashOf = (name: string, cause = 'It crashes'): Problem =>
-  problemOf({ kind: 'Deployment', namespace: 'shop', name }, '', cause, 'Mend it.')
+  problemOf({ kind: 'Deployment', namespace: 'shop', name }, broken('container-crashed', cause, 'Mend it.'))
 
 /** Text that would be a header, a mention or markup if it were taken for more than text. */
 export const oddText = 'Größe\r\nBcc: other@example.test\r\n.\r\n``` @everyone <!channel> *bold* [a](b) &'

@@ -1,5 +1,6 @@
 // The Pods that run with a volume on this machine, and the hook that runs in them.
 import { setTimeout as pause } from 'node:timers/promises'
+import { outputMarks } from '../../../base/output-marks.ts'
 import type { Client } from '../../../client/client.ts'
 import { isNotFound } from '../../../client/errors.ts'
 import { persistentVolumeClaims } from '../../../client/resource-types.ts'
@@ -159,6 +160,6 @@ export async function runVolumeHook(
         ? { failure: 'cannot run, for the container does not' }
         : await freezer.undisturbed(id, () => attempt(deps, hook, id))
     if (failure !== undefined)
-      throw refuse(`its hook in the container ${name} of the Pod ${identityOf(pod).name} ${failure}`)
+      throw refuse(`${outputMarks.hook}in the container ${name} of the Pod ${identityOf(pod).name} ${failure}`)
   }
 }

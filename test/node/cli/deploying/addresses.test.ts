@@ -2,7 +2,7 @@
 import { deepEqual, match } from 'node:assert/strict'
 import { addressesOf, type Entrances, notesOf, type Site } from '../../../../node/cli/deploying/addresses.ts'
 import type { PublishedPort } from '../../../../node/deploy/convert/types.ts'
-import { broken } from '../../../../node/why/answer.ts'
+import { broken } from '../../../../node/base/findings.ts'
 
 const site: Site = { host: 'shop.example.org', isNew: true, certificate: { state: 'none', causes: [] } }
 const entrances = (more: Partial<Entrances>): Entrances => ({
@@ -27,7 +27,7 @@ describe('cli / deploying / addresses', () => {
     deepEqual([notesOf(secured), addressesOf(secured)], [[], ['https://shop.example.org']])
     const certificate = {
       state: 'blocked',
-      causes: [broken('There is no certificate', 'It has no DNS record.')],
+      causes: [broken('certificate-missing', 'There is no certificate', 'It has no DNS record.')],
     } as const
     const blocked = entrances({ hasAccount: true, sites: [{ ...site, certificate }] })
     deepEqual(

@@ -19,7 +19,7 @@ describe('cli / why / availability lines', () => {
         '    without the line of home: only changes stop',
         '      the quorum is lost [3]',
       ])
-      equal(out.filter((line) => line.includes('] A quorum survives any one line')).length, 1)
+      equal(out.filter((line) => line.includes('] A quorum survives the loss of one line')).length, 1)
       deepEqual(JSON.parse((await command.ask('doctor', '--json')).out.join('\n')).availability, availability)
     } finally {
       await command.end()

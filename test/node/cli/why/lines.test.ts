@@ -1,6 +1,7 @@
 // `shoal why` for objects of every kind and for all at once, as an administrator and as somebody with rights in one
 // namespace.
 import { deepEqual, doesNotMatch, equal, match } from 'node:assert/strict'
+import type { Finding } from '../../../../node/base/findings.ts'
 import { everyPortLabel } from '../../../../node/objects/services/every-port.ts'
 import { onPeersAnnotation } from '../../../../node/objects/services/on-peers.ts'
 import { deployment, pod, service, SmallCluster, unready } from './small-cluster.ts'
@@ -24,7 +25,7 @@ describe('cli / why / objects', function () {
       'well',
       deployment('web', 2, 'resources: {requests: {cpu: 250m, memory: 256Mi}}') + service('web') + pod('one'),
     )
-    await says('deploy/web', 'well', /^All its Pods are well \(2\)\.$/)
+    await says('deploy/web', 'well', /^All its Pods are healthy \(2\)\.$/)
     await says('one', 'well', /^It is Ready\.$/)
     await says('svc/web', 'well', /^It has 2 ready endpoints\.$/)
     await cluster.says(['namespace/well'], /^Nothing in it is in trouble \(3 Pods\)\.$/)
@@ -59,18 +60,18 @@ describe('cli / why / objects', function () {
         pod('choosy', '', 'nodeSelector: {disk: ssd}'),
     )
     deepEqual((await says('large', 'room', /taint only/)).split('\n'), [
-      'No Node can take it: it asks for 64 CPU, and the most that is free is 1500m',
+      'No Node can take it: it requests 64 CPU, and the most that is free is 1500m',
       '  n1: 1500m free of 2',
-      '  Ask for at most 1500m in resources.requests, or add a machine that has that much.',
+      '  Request at most 1500m in resources.requests, or add a node that has that much.',
       'Besides, 1 Node has the taint only=few, which it does not tolerate',
       '  Tolerate the taint, or take it off a Node (`kubectl taint`).',
     ])
-    await says('late', 'room', /asks for 1600m CPU[^]*stop something else/)
-    await says('choosy', 'room', /it wants disk=ssd, which 1 Node lacks/)
+    await says('late', 'room', /requests 1600m CPU[^]*stop something else/)
+    await says('choosy', 'room', /it requires disk=ssd, which 1 Node lacks/)
     await says(
       'large',
       'room',
-      /it asks for 64 CPU, which is more than is free on 1 Node\n/,
+      /it requests 64 CPU, which is more than is free on 1 Node\n/,
       ...(await cluster.viewerOf('room')),
     )
   })
@@ -107,7 +108,7 @@ describe('cli / why / objects', function () {
     equal(told.match(/Container c/g)?.length, 1)
     await says('deployment/idle', 'work', /scaled to zero/)
     await cluster.apply('work', deployment('rolled', 1))
-    await says('deployment/rolled', 'work', /^All its Pods are well/)
+    await says('deployment/rolled', 'work', /^All its Pods are healthy/)
     await cluster.apply('work', deployment('rolled', 1, unready))
     await says('deployment/rolled', 'work', /^Its earlier Pods run, but a new one does not\n {2}Pod rolled-/)
     await cluster.fill(
@@ -118,7 +119,7 @@ describe('cli / why / objects', function () {
     await says(
       'deployment/many',
       'quota',
-      /^It cannot make its Pods: .*exceeded quota: few.*\n {2}Raise that ResourceQuota/,
+      /^It cannot create its Pods: .*exceeded quota: few.*\n {2}Raise that ResourceQuota/,
     )
   })
 
@@ -165,14 +166,14 @@ spec: { selector: { app: renamed }, ports: [{ port: 80 }] }
     await says(
       'service/sick',
       'doors',
-      /^Its only Pod is not well\n {2}Pod sick:\n {4}Container c runs but is not ready: Readiness/,
+      /^Its only Pod is unhealthy\n {2}Pod sick:\n {4}Container c runs but is not ready: Readiness/,
     )
     await says(
       'service/none',
       'doors',
       /^No Pod has the labels app=none\n {2}Scale its workload up\.\n {2}Deployment none:/,
     )
-    await says('service/outside', 'doors', /^It has no outside address\n {2}There is no address pool/)
+    await says('service/outside', 'doors', /^It has no external address\n {2}There is no address pool/)
   })
 
   it('the Services that `shoal deploy` makes are well: on the peers, with every port, and of a Job that does not run', async () => {
@@ -223,7 +224,7 @@ spec: { selector: { app: renamed }, ports: [{ port: 80 }] }
     await says(
       'service/db',
       'kept',
-      /^Port 5432 of its Pods is open to front, but the NetworkPolicy out lets nothing out from there to it\n {2}Add an egress rule/,
+      /^Port 5432 of its Pods is open to front, but the NetworkPolicy out blocks their egress to it\n {2}Add an egress rule/,
     )
     await says(
       'front',
@@ -268,6 +269,42 @@ spec: { selector: { app: renamed }, ports: [{ port: 80 }] }
     )
   })
 
+  it('a Service that `shoal stop` has stopped', async () => {
+    await cluster.fill(
+      'stopped',
+      `---
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: web, annotations: {shoal.dev/stopped: '2'}}
+spec:
+  replicas: 0
+  selector: {matchLabels: {app: web}}
+  template: {metadata: {labels: {app: web}}, spec: {containers: [{name: c, image: 'busybox:1'}]}}
+---
+apiVersion: v1
+kind: Service
+metadata: {name: web}
+spec: {selector: {app: web}, ports: [{port: 80}]}
+`,
+    )
+    doesNotMatch(await cluster.says(['-n', 'stopped'], /Service web in stopped:[^]*`shoal start web`/), /Scale its/)
+    await cluster.patch('/apis/apps/v1/namespaces/stopped/deployments/web', { metadata: { annotations: null } })
+    doesNotMatch(await cluster.says(['-n', 'stopped'], /Scale its workload up/), /shoal start/)
+  })
+
+  it('--json lists the findings with their codes, and what each depends on', async () => {
+    const findingsOf = async (...args: string[]): Promise<readonly Finding[]> =>
+      JSON.parse((await cluster.why('--json', ...args)).out.join('')).findings
+    const [effect, root] = await findingsOf('deployment/slow', '-n', 'work')
+    deepEqual(
+      [effect?.code, effect?.subjects],
+      ['pods-failing', [{ kind: 'Deployment', namespace: 'work', name: 'slow' }]],
+    )
+    deepEqual(effect?.dependsOn[0], { code: root?.code, subjects: root?.subjects })
+    equal((await findingsOf()).filter(({ code }) => code === 'storage-class-missing').length, 1)
+    equal((await findingsOf('http://named.doors.svc'))[0]?.code, 'target-port-missing')
+  })
+
   it('all that is in trouble, each cause once; of one namespace for whoever may read no more', async () => {
     const all = await cluster.says([], /Node n2:[^]*Service named in doors:/)
     for (const title of [
@@ -282,7 +319,7 @@ spec: { selector: { app: renamed }, ports: [{ port: 80 }] }
     doesNotMatch(all, / in well:|^Pod slow-/m)
     const viewer = await cluster.viewerOf('doors')
     doesNotMatch(await cluster.says(viewer, /Service named in doors:/), /Node n2| in room/)
-    await cluster.says(['ns/doors', ...viewer], /^\d objects in it are not well\n {2}Service named:/)
+    await cluster.says(['ns/doors', ...viewer], /^\d objects in it are unhealthy\n {2}Service named:/)
     await cluster.says(await cluster.viewerOf('well'), /^Nothing is in trouble in well\.$/)
     match((await cluster.why('large', '-n', 'room', ...viewer)).err.join('\n'), /forbidden/)
     match(

@@ -46,6 +46,11 @@ describe('cli / why / without a quorum', function () {
     }
   })
 
+  it('--json has it as a finding', async () => {
+    const { findings } = JSON.parse((await cluster.why('--json')).out.join(''))
+    equal(findings[0].code, 'no-quorum')
+  })
+
   it('says so of an object that the old copy lacks', async () => {
     const { status, out } = await cluster.why('deployment/new')
     equal(status, 1)

@@ -82,7 +82,7 @@ describe('cli / why / sites', function () {
       'shop',
       ingress('port', 'c.example.test', 'web', { port: 8080 }) + ingress('guard', 'd.example.test', 'web', guarded),
     )
-    await says('ing/class', /^Nobody serves it: there is no IngressClass nginx\n.*--also-serve nginx/)
+    await says('ing/class', /^No controller serves it: there is no IngressClass nginx\n.*--also-serve nginx/)
     await says(
       'ing/name',
       /^Requests for b\.example\.test\/ go to the Service wbe, which does not exist\n {2}The namespace shop has sick and web\./,
@@ -196,7 +196,7 @@ describe('cli / why / sites', function () {
     )
     await says('httproute/good', /^It serves good\.gate\.test through gate\.$/)
     await says('gateway/gate', /^It has 1 listener at 192\.0\.2\.1 and 192\.0\.2\.2, port \d+\.$/)
-    await says('gateway/alien', /^Nobody serves it: there is no GatewayClass istio/)
+    await says('gateway/alien', /^No controller serves it: there is no GatewayClass istio/)
     await says('route/lost', /^There is no Gateway none in the namespace shop/)
     await says('route/deaf', /has no such listener/)
     await says(
@@ -292,7 +292,7 @@ describe('cli / why / sites', function () {
     deepEqual((await visited(`http://shop.example.test:${ports.plain}/apiary`, /All is well/)).split('\n'), [
       'ok  shop.example.test leads to 127.0.0.1.',
       `ok  Port ${ports.plain} is open at 127.0.0.1.`,
-      'ok  The Ingress shop/web has the rule / to the Service web, which is well.',
+      'ok  The Ingress shop/web has the rule / to the Service web, which is healthy.',
       'ok  It answers 200.',
       'All is well.',
     ])
@@ -318,9 +318,9 @@ describe('cli / why / sites', function () {
       `http://shop.example.test:${ports.plain}/x/../api/503`,
       /\nIt leads to the Ingress api\n[^]*Readiness probe failed/,
     )
-    await visited(`http://shop.example.test:${ports.plain}/502`, /which is well\.\nIt answers 502.*\n.*0\.0\.0\.0/)
+    await visited(`http://shop.example.test:${ports.plain}/502`, /which is healthy\.\nIt answers 502.*\n.*0\.0\.0\.0/)
     await visited(`https://b.example.test:${ports.closed}/`, /\nThere is no certificate for b\.example\.test\n/)
-    await visited(`https://shop.example.test:${ports.plain}/`, /\n127\.0\.0\.1 does not agree on TLS/)
+    await visited(`https://shop.example.test:${ports.plain}/`, /\n127\.0\.0\.1 fails the TLS handshake/)
   })
 
   it('does not blame the site for what this machine cannot see', async () => {
@@ -375,7 +375,7 @@ spec: {controller: shoal.dev/ingress}
   })
 
   it('the URL of a Service, by the command itself', async () => {
-    await cluster.says(['http://sick.shop.svc.cluster.local/'], /^Its only Pod is not well/)
+    await cluster.says(['http://sick.shop.svc.cluster.local/'], /^Its only Pod is unhealthy/)
     await cluster.says(
       [`http://127.0.0.1:${ports.plain}/`, ...(await cluster.viewerOf('shop'))],
       /^ok {2}Port \d+ is open at 127\.0\.0\.1\.\nNo Ingress and no route is for 127\.0\.0\.1/,
@@ -390,7 +390,7 @@ spec: {controller: shoal.dev/ingress}
       ['ing/late', '-n', 'tenant'],
       /^The namespace shop has had the host shop\.example\.test since/,
     )
-    match(told, /Port 80 of its Pods is closed to the proxies of other peers by the NetworkPolicy inner/)
+    match(told, /Port 80 of its Pods is closed to the proxies of other nodes by the NetworkPolicy inner/)
     await visited(`http://shop.example.test:${ports.plain}/`, /Ingress shop\/web has the rule[^]*All is well/)
   })
 })

@@ -66,9 +66,10 @@ describe('control / Pod network check', () => {
 
   it('names both ends of a path that is closed; a guest speaks only of itself', async () => {
     const checks = await clusterOf('a', 'closed', 'guest').on('guest').check()
-    deepEqual(checks.flatMap(podNetworkProblems), [
-      "Pods on guest cannot reach Pods on closed: check the firewalls' forwarding rules",
-    ])
+    deepEqual(
+      checks.flatMap(podNetworkProblems).map(({ text }) => text),
+      ["Pods on guest cannot reach Pods on closed. Check the firewalls' forwarding rules."],
+    )
   })
 
   it('a single machine tries a second probe of its own', async () => {

@@ -142,7 +142,7 @@ describe('control / volumes / overview', () => {
       }
       return new World({ read: ({ kind }) => objects[kind.kind] ?? [], kindOf: () => undefined }, nowMs)
     }
-    match(whyClaim(claim, worldWith(amber)).causes[0]?.what ?? '', /^Its copy is overdue/)
+    match(whyClaim(claim, worldWith(amber)).causes[0]?.cause ?? '', /^Its copy is overdue/)
     match(whyClaim(claim, worldWith(amber)).causes[0]?.remedy ?? '', /^Free disk space/)
     deepEqual(whyClaimUnusable(claim, worldWith(amber)).causes, [])
     match(

@@ -164,7 +164,7 @@ describe('kubelet / resize / resizer', () => {
       [['PodResizePending Infeasible 2'], size('500m'), '500m'],
     )
     match(
-      resizeNotes(pod ?? { metadata: {} })[0]?.what ?? '',
+      resizeNotes(pod ?? { metadata: {} })[0]?.cause ?? '',
       /too small for the new size: Node didn't have enough capacity: cpu, requested: 3000, capacity: 2000$/,
     )
     bench.runtime.endContainer('main', 1)

@@ -10,7 +10,7 @@ const pod = (status: PodSeen['status'], nodeName: string | undefined = 'n1'): Po
   status,
 })
 const first = (one: PodSeen, events: readonly EventSeen[] = []): string =>
-  whyPod(one, events).map(({ what, remedy }) => `${what} | ${remedy}`)[0] ?? ''
+  whyPod(one, events).map(({ cause, remedy }) => `${cause} | ${remedy}`)[0] ?? ''
 const inContainer = (state: object, more: object = {}): PodSeen =>
   pod({ phase: 'Running', containerStatuses: [{ ...container, state, ...more }] })
 
@@ -23,7 +23,7 @@ describe('objects / pods / why', () => {
       )
     match(
       first(unplaced('0/3 nodes are available: 3 Insufficient cpu.')),
-      /^No Node can take it: 0\/3 .*\| Ask for less/,
+      /^No Node can take it: 0\/3 .*\| Request less/,
     )
     match(
       first(unplaced("0/3 nodes are available: 3 node(s) didn't match Pod's node affinity/selector.")),
@@ -32,14 +32,14 @@ describe('objects / pods / why', () => {
     match(first(unplaced('0/3 nodes are available: 3 node(s) had untolerated taint {x: }.')), /Tolerate the taint/)
   })
 
-  it('an image that cannot be had, in the words of the runtime', () => {
+  it('an image that cannot be pulled, in the words of the runtime', () => {
     const events = [
       { reason: 'Failed', message: 'Failed to pull image "example/web:1": not found' },
       { reason: 'Failed', message: 'Error: ImagePullBackOff' },
     ]
     match(
       first(inContainer({ waiting: { reason: 'ImagePullBackOff', message: 'Back-off pulling image' } }), events),
-      /example\/web:1 of container main cannot be had: Failed to pull .*not found \| .*imagePullSecrets/,
+      /example\/web:1 of container main cannot be pulled: Failed to pull .*not found \| .*imagePullSecrets/,
     )
   })
 
@@ -64,9 +64,9 @@ describe('objects / pods / why', () => {
       first(inContainer({ waiting: { reason: 'CrashLoopBackOff' } }, { restartCount: 1 })),
       'Container main does not stay up, and was started again 1 time | Its log says more.',
     )
-    match(looping({ exitCode: 137, reason: 'OOMKilled' }), /used more memory than it may.*limits\.memory/)
+    match(looping({ exitCode: 137, reason: 'OOMKilled' }), /exceeded its memory limit.*limits\.memory/)
     match(looping({ exitCode: 127 }), /not found\).*command and args/)
-    match(looping({ exitCode: 0 }), /end by itself/)
+    match(looping({ exitCode: 0 }), /must keep running/)
     match(
       looping({ exitCode: 137 }, [
         { reason: 'Unhealthy', message: 'Liveness probe failed: HTTP probe failed with statuscode: 500' },

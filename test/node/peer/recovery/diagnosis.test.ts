@@ -24,7 +24,7 @@ describe('peer / diagnosis', () => {
     const cause = (why: string, more: Partial<Looked> = {}): string => said(sight('ant'), lost('bee', why, more), looked('cat'))[0] ?? ''
     assert.match(cause('connect ECONNREFUSED 192.0.2.7:7447'), /broken: nothing listens at bee \(192\.0\.2\.7, TCP port 7447\)/)
     assert.match(cause('The operation timed out'), /no answer from bee .* firewall/)
-    assert.match(cause('connect EHOSTUNREACH 192.0.2.7:7447'), /no way to bee/)
+    assert.match(cause('connect EHOSTUNREACH 192.0.2.7:7447'), /no route to bee/)
     assert.match(cause('Payload identity key 12D.. does not match expected remote peer'), /another key answers in place of bee/)
     assert.match(cause('no answer in time', { small: true }), /bee answers short messages and no long ones .* MTU/)
     assert.match(cause('something new'), /something new/)
@@ -33,12 +33,12 @@ describe('peer / diagnosis', () => {
   it('names clocks, versions, damaged logs, incarnations and certificates', () => {
     assert.match(said(sight('ant'), looked('bee', { sight: sight('bee', { wallMs: 1_030_000 }) }))[0] ?? '', /warning: the clock of bee is 30 s ahead of that of ant/)
     assert.match(said(sight('ant'), looked('bee', { sight: sight('bee', { wallMs: 0 }) }))[0] ?? '', /broken: the clock of bee is 17 minutes behind/)
-    assert.match(said(sight('ant'), looked('bee', { sight: sight('bee', { messageVersion: 2 }) }))[0] ?? '', /speaks version 2 .* update/)
+    assert.match(said(sight('ant'), looked('bee', { sight: sight('bee', { messageVersion: 2 }) }))[0] ?? '', /speaks version 2 .* Upgrade/)
     assert.match(said(sight('ant'), looked('bee', { sight: sight('bee', { version: 'v2' }) }))[0] ?? '', /warning: bee runs v2 and ant v1/)
     assert.match(said(sight('ant'), looked('bee', { sight: sight('bee', { mayVote: false }) }))[0] ?? '', /log of bee was damaged/)
     assert.match(said(sight('ant'), looked('bee', { sight: sight('bee', { lineage: { incarnation: 9, left: [] } }) }))[0] ?? '', /bee is at incarnation 9/)
     assert.match(said(sight('ant', { refused: { incarnation: 9, from: 'bee' } }), looked('bee'))[0] ?? '', /recover --rejoin/)
-    assert.match(diagnose(sight('ant'), [], { certificateMs: 5 }).findings[0]?.text ?? '', /certificates of ant ended/)
+    assert.match(diagnose(sight('ant'), [], { certificateMs: 5 }).findings[0]?.text ?? '', /certificates of ant expired/)
   })
 
   it("names each clock that is not at the cluster's time, its own too", () => {
@@ -52,12 +52,12 @@ describe('peer / diagnosis', () => {
   it('on a guest, counts the voters as full peers know them', () => {
     const guest = sight('gnu', { role: 'guest', quorum: false, voters: [] })
     assert.deepEqual(said(sight('gnu', { role: 'guest', voters: [] }), looked('ant'), looked('bee')), [])
-    assert.match(said(guest, looked('ant'), lost('bee', 'ECONNREFUSED'), lost('cat', 'ECONNREFUSED')).join('\n'), /no majority: 1 of 3 voters answer and 2 are needed; missing bee, cat/)
-    assert.match(said(guest, lost('ant', 'ECONNREFUSED'), looked('hen', { sight: sight('hen', { role: 'guest' }) })).join('\n'), /no peer that holds the state answers gnu/)
+    assert.match(said(guest, looked('ant'), lost('bee', 'ECONNREFUSED'), lost('cat', 'ECONNREFUSED')).join('\n'), /no quorum: 1 of 3 voters answer and 2 are needed; missing bee, cat/)
+    assert.match(said(guest, lost('ant', 'ECONNREFUSED'), looked('hen', { sight: sight('hen', { role: 'guest' }) })).join('\n'), /no node that holds the state answers gnu/)
   })
 
   it('counts voters when there is no majority, and finds the way between two others that is broken', () => {
-    assert.match(said(sight('ant', { quorum: false }), lost('bee', 'ECONNREFUSED'), lost('cat', 'ECONNREFUSED'))[0] ?? '', /no majority: 1 of 3 voters answer and 2 are needed; missing bee, cat/)
+    assert.match(said(sight('ant', { quorum: false }), lost('bee', 'ECONNREFUSED'), lost('cat', 'ECONNREFUSED'))[0] ?? '', /no quorum: 1 of 3 voters answer and 2 are needed; missing bee, cat/)
     assert.match(said(sight('ant', { quorum: false }), looked('bee'), lost('cat', 'ECONNREFUSED')).join('\n'), /election may be under way/)
     const { findings, views } = diagnose(sight('ant'), [looked('bee', { sight: sight('bee', { misses: ['cat'] }) }), looked('cat')], { certificateMs: 2_000_000 })
     assert.match(findings[0]?.text ?? '', /bee does not see cat, which answers here/)

@@ -95,7 +95,10 @@ describe('peer / writes / full disks', () => {
       deepEqual([proposed, agreement.disks.refusal([{ kind: 'delete', key: pod }])], [0, undefined])
       agreement.toldOfDisk('c', diskNews(undefined))
       match(
-        agreement.disks.troubles().join(),
+        agreement.disks
+          .troubles()
+          .map(({ cause }) => cause)
+          .join(),
         /^the disk under \/data on peer-b is full: it goes on from its reserve until there is room$/,
       )
       clock.advance(3 * diskNewsMs)

@@ -30,7 +30,7 @@ const calling = (value: string): readonly Stored[] => [
 type Row = readonly [title: string, members: readonly Member[], objects: readonly Stored[], is: string, says?: RegExp]
 
 const hostRows: readonly Row[] = [
-  ['one server', server, onServer, 'stops: server', /Add a public machine/],
+  ['one server', server, onServer, 'stops: server', /Add a public node/],
   ['with one box', oneBox, onServer, 'stops: server'],
   ['with two in one home', oneHome, onServer, 'stops: server; changesStop: home', /voters at three sites/],
   ['with two homes', twoHomes, onServer, 'stops: server'],
@@ -62,7 +62,7 @@ const hostRows: readonly Row[] = [
     'stops: home; failsOver: a server server2',
   ],
   [
-    'one on the only public machine',
+    'one on the only public node',
     oneHome,
     [...web('server'), ...database('server', comesBack, 'a')],
     'stops: home server',
