@@ -50,6 +50,7 @@ import type { StateStore } from './store/types.ts'
 import { catchUncaught, logExceptions } from './telemetry/exception-log.ts'
 import { createLogger, type LogLevel, logLevels } from './telemetry/logger.ts'
 import { createMetrics } from './telemetry/metrics.ts'
+import type { GivenNetwork } from './tunnel/member/network-options.ts'
 
 const works = ['controllers', 'scheduler'] as const
 
@@ -183,12 +184,12 @@ class Daemon {
     return [movedTo(this.#address, this.#options.listen[0])]
   }
 
-  async #found(given?: unknown): Promise<void> {
+  async #found(given?: GivenNetwork): Promise<void> {
     await this.#init(given)
     await this.#becomeMember()
   }
 
-  async #init(given?: unknown): Promise<void> {
+  async #init(given?: GivenNetwork): Promise<void> {
     const { newNetwork } = await import('./tunnel/member/admission.ts')
     await initCluster(this.#directory, { ...this.#newcomer(), network: await newNetwork(this.#options, given) }, this.#ground.clock)
   }

@@ -144,7 +144,7 @@ export class ApiServer implements Startable {
       openStreams: new OpenStreams({ ...common, authenticator, hasQuorum: () => deps.agreed.quorum() }),
       teamPaths: (call: Call) => answerTeamPath({ rest, authenticator, auditing }, call),
       commands: async (call: Call, certificate: ClientCertificate | undefined) =>
-        (await import('./commands/gate.ts')).answerCommand({ rest, run: deps.commands }, call, certificate),
+        (await import('./commands/gate.ts')).answerCommand({ rest, routes: deps.features.commandRoutes, run: deps.commands }, call, certificate),
     }
     const bearers = { verify: (token: string, audiences: readonly string[]) => authenticator.review(token, audiences) }
     const aggregation = new Aggregation({ rest, clock: deps.clock, certificate: deps.proxyCertificate })

@@ -1,4 +1,5 @@
 // The extension points of the API server. All are required, so that a guard cannot be left out by accident.
+import type { RouteAccess } from '../base/control.ts'
 import type { NodeView } from './access/node-authorizing.ts'
 import type { AdmissionFeatures } from './admission/types.ts'
 import type { Answer, Call } from './call.ts'
@@ -20,5 +21,7 @@ export interface ApiFeatures {
   readonly nodeNeedsSecret: NodeView['needsSecret']
   readonly beforeEviction: BeforeEviction
   readonly paths: ReadonlyMap<string, FeaturePath>
+  /** The routes of the control socket. */
+  readonly commandRoutes: readonly RouteAccess[]
   readonly loadRollback: RollbackDeps['loadRollback']
 }

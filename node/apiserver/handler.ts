@@ -94,7 +94,7 @@ export class Handler {
   /** What a request asks for, the paths of features included. */
   requestInfo(method: string, path: string, query: URLSearchParams): RequestInfo {
     const ofFeature = this.#deps.features.paths.get(path)
-    if (ofFeature === undefined) return requestInfo(method, path, query)
+    if (ofFeature === undefined) return requestInfo(method, path, query, this.#deps.features.commandRoutes)
     const namespace = query.get('namespace') ?? ''
     return { kind: 'resource', ...ofFeature.authorizedAs, namespace, name: '', rest: '', featurePath: path }
   }

@@ -1,7 +1,7 @@
 // What a request asks for, read from its method and path alone: a resource with a verb, or a path of the server itself.
 // Authorisation and dispatch both use it, so that what was allowed is what is done. It looks at no state.
 // Source: Kubernetes' request attributes (Kubernetes documentation, "Authorization: determine the request verb").
-import { controlPrefix } from '../base/control.ts'
+import { controlPrefix, type RouteAccess } from '../base/control.ts'
 import { openRouteOf } from './commands/routes.ts'
 
 export interface ResourceRequest {
@@ -44,12 +44,12 @@ export function truthy(value: string | null): boolean {
 }
 
 /** Parses a path. `query` decides between list and watch. Segments are decoded; empty ones are skipped as the reference does. */
-export function requestInfo(method: string, path: string, query: URLSearchParams): RequestInfo {
+export function requestInfo(method: string, path: string, query: URLSearchParams, routes: readonly RouteAccess[] = []): RequestInfo {
   const parts = path.split('/').filter((part) => part !== '').map(decodeSegment)
   const verb = verbOf[method] ?? method.toLowerCase()
   const core = parts[0] === 'api' && parts.length >= 3
   const grouped = parts[0] === 'apis' && parts.length >= 4
-  if (!core && !grouped) return path.startsWith(`${controlPrefix}/`) ? commandInfo(method, path) : { kind: 'path', verb, path }
+  if (!core && !grouped) return path.startsWith(`${controlPrefix}/`) ? commandInfo(routes, method, path) : { kind: 'path', verb, path }
   const group = core ? '' : parts[1] ?? ''
   const version = (core ? parts[1] : parts[2]) ?? ''
   const tail = parts.slice(core ? 2 : 3)
@@ -65,9 +65,9 @@ export function requestInfo(method: string, path: string, query: URLSearchParams
  * To RBAC and the audit policy a command is a resource, and its verb is `get` only if it shows nothing secret. Many
  * roles may get every path, and many policies do not record that.
  */
-function commandInfo(method: string, path: string): ResourceRequest {
+function commandInfo(routes: readonly RouteAccess[], method: string, path: string): ResourceRequest {
   const routePath = path.slice(controlPrefix.length)
-  const verb = openRouteOf(method, routePath)?.clearance === 'reader' ? 'get' : method === 'DELETE' ? 'delete' : 'create'
+  const verb = openRouteOf(routes, method, routePath)?.access === 'reader' ? 'get' : method === 'DELETE' ? 'delete' : 'create'
   const place = { namespace: '', resource: 'commands', name: routePath.slice(1), subresource: '', rest: '' }
   return { kind: 'resource', verb, group: 'shoal.dev', version: 'v1', ...place, isCommand: true }
 }

@@ -70,7 +70,7 @@ export interface ClusterStatus {
   /** Backups on a schedule; absent without one. */
   readonly backup?: BackupStatus
   /** Absent without any, and from guests and witnesses. */
-  readonly volumes?: VolumesStatus
+  readonly volumes?: VolumesStatus | undefined
   /** Absent unless the cluster's keys are being replaced. */
   readonly rotation?: Pick<RotationView, 'stage' | 'ends'>
   /** Daemons of earlier versions do not say it. */
@@ -417,6 +417,27 @@ export const edgeHeader = 'shoal-edge'
 /** Below this path the API server serves the routes of the socket. */
 export const controlPrefix = '/shoal/control'
 
+/** The path of the one route that an edge process asks. */
+export const statePath = '/state'
+
+/** What the API server knows of a route. */
+export interface RouteAccess {
+  /** Its method and path. A final `*` stands for one segment. */
+  readonly name: string
+  /**
+   * Who may call it, besides whoever can open the control socket:
+   *
+   * - `socket`: nobody.
+   * - `reader`: whoever RBAC allows to `get` it. It shows no credential, and no content of an object or a volume.
+   * - `administrator`: whoever may do everything in the cluster.
+   * - `owner`: the holder of a client certificate in system:masters. The route gives or does something that would
+   *   outlast the revocation of any other credential.
+   */
+  readonly access: 'socket' | 'reader' | 'administrator' | 'owner'
+  /** Without a quorum, the API server refuses it even to the owner. */
+  readonly needsQuorum?: true
+}
+
 /** Who sends a request to a route. */
 export interface ControlCaller {
   readonly name: string
@@ -427,20 +448,13 @@ export interface ControlCaller {
 /** Whoever may open the socket. */
 export const socketCaller: ControlCaller = { name: 'shoal-admin', isOwner: true }
 
-/** The body of `POST /leave/drain`. `check` changes nothing, `proceed` is repeated, and `cancel` reopens the node. */
-export interface DrainRequest {
-  readonly step: 'check' | 'proceed' | 'cancel'
-  /** As the last step has reported it. */
-  readonly serving?: readonly string[]
-}
-
 /** Something that a drain waits for. The command gives up if the same wait lasts longer than its limit. */
 export interface DrainWait {
   readonly what: string
   readonly limitMs: number
 }
 
-/** The answer to it. The drain is complete when `proceed` reports no claims, obstacles or waits. */
+/** The answer to a step. The drain is complete when `proceed` reports no claims, obstacles or waits. */
 export interface DrainReport {
   /** The workloads that have had a Ready Pod on the node, as `namespace/uid`. Absent if there is nothing to drain. */
   readonly serving?: readonly string[]

@@ -1,31 +1,12 @@
 // Speaks to a daemon, or to the yard, over its unix socket: HTTP with JSON bodies. A refusal becomes an error with the
 // daemon's own words.
-import type { Readable } from 'node:stream'
 import { type ClientRequest, type IncomingMessage, request } from 'node:http'
-import type { Socket } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { dirname, basename } from 'node:path'
 import { messageOf, type ShoalError } from '../base/errors.ts'
+import type { ControlRequest } from '../control/route.ts'
 import { failureCode } from '../platform/failures.ts'
 import { daemonForbidden, daemonUnreachable, requestRefused } from './errors.ts'
-
-export interface ControlRequest {
-  readonly method?: 'GET' | 'POST' | 'PUT' | 'DELETE'
-  readonly path: string
-  readonly body?: unknown
-  readonly headers?: { readonly [name: string]: string }
-  /** Sent as it is instead of a JSON body. Nothing of it is read until a daemon has taken the connection. */
-  readonly stream?: Readable
-  /** The same, opened for each daemon that is asked: what one has begun to read is no use to the next. */
-  readonly openStream?: () => Promise<Readable>
-  /** Answers a Readable with the bytes as they come, unless the request is refused. */
-  readonly takesStream?: boolean
-  readonly timeoutMs?: number
-  /** The length of the stream that is sent, for the progress. */
-  readonly sizeBytes?: number
-  /** Is told of the request's connection, which no other request shares. */
-  readonly onSocket?: (socket: Socket) => void
-}
 
 /** One way to a daemon: its socket, or its API server. */
 export interface Endpoint {
@@ -34,14 +15,14 @@ export interface Endpoint {
   readonly refused: (status: number, body: unknown) => Error
 }
 
+/** Marks the refusal of a daemon that does not have the route. */
+export const unknownRouteCode = 'unknown route'
+
 /** Longest path that a unix socket's address holds. */
 const longestSocketPath = 107
 
-/**
- * Sends one request and answers the parsed JSON (or the text of another content type). What a path answers is said by
- * node/base/control.ts for both sides; the caller names the type.
- */
-export function controlRequest<Answer = unknown>(socket: string, options: ControlRequest): Promise<Answer> {
+/** Sends one request and answers the parsed JSON (or the text of another content type). */
+export function controlRequest<Answer = unknown>(socket: string, options: ControlRequest<Answer>): Promise<Answer> {
   // A longer path is reached through this process's own folder, one entry below.
   let socketPath = socket
   if (socket.length > longestSocketPath) {
@@ -55,13 +36,13 @@ export function controlRequest<Answer = unknown>(socket: string, options: Contro
   const endpoint: Endpoint = {
     open: ({ headers, ...head }) => request({ ...head, socketPath, headers: { ...headers, connection: 'keep-alive' }, agent: false }),
     unreachable: (error) => unopened(socket, error),
-    refused: (_status, body) => requestRefused.make(refusal(body)),
+    refused: (status, body) => requestRefused.make({ ...refusal(body), ...(status === 404 ? { code: unknownRouteCode } : {}) }),
   }
   return sendRequest(endpoint, options)
 }
 
 /** The same through any endpoint. */
-export async function sendRequest<Answer = unknown>(endpoint: Endpoint, options: ControlRequest): Promise<Answer> {
+export async function sendRequest<Answer = unknown>(endpoint: Endpoint, options: ControlRequest<Answer>): Promise<Answer> {
   const contentType = options.stream === undefined ? 'application/json' : 'application/octet-stream'
   const outgoing = endpoint.open({ method: options.method ?? 'GET', path: options.path, headers: { ...options.headers, 'content-type': contentType } })
   const response = await responseTo(outgoing, endpoint, options)

@@ -2,8 +2,8 @@
 // time.
 import type { Readable } from 'node:stream'
 import { setTimeout as delay } from 'node:timers/promises'
-import type { DaemonState } from '../base/control.ts'
 import { linesOf, savedText } from '../base/saved-text.ts'
+import { controlRoutes } from '../control/routes.ts'
 import {
   invitationBodyIn,
   invitationPrefix,
@@ -55,7 +55,7 @@ export async function joinThrough(socket: string, invitation: string, waits: (wh
   const joined = new AbortController()
   const watched = watch(socket, waits, joined.signal)
   try {
-    await controlRequest(socket, { method: 'POST', path: '/join', body: { invitation }, timeoutMs: joinTimeoutMs })
+    await controlRequest(socket, controlRoutes.join.request({ body: { invitation }, timeoutMs: joinTimeoutMs }))
   } finally {
     joined.abort()
     await watched
@@ -68,7 +68,7 @@ async function watch(socket: string, waits: (why: string) => void, signal: Abort
   for (;;) {
     try {
       await delay(askEveryMs, undefined, { signal })
-      const { waitsFor } = await controlRequest<DaemonState>(socket, { path: '/state', timeoutMs: askEveryMs })
+      const { waitsFor } = await controlRequest(socket, controlRoutes.state.request({ timeoutMs: askEveryMs }))
       if (waitsFor !== undefined && waitsFor !== told && !signal.aborted) waits((told = waitsFor))
     } catch {
       // It is over, or the daemon is too busy to say; the answer to the request itself tells what became of it.

@@ -1,10 +1,13 @@
 // A client of the cluster that kubectl would speak to: by --kubeconfig, KUBECONFIG, the cluster of `shoal up`,
 // kubectl's own file, or the daemon of this machine, in this order.
 import { randomUUID } from 'node:crypto'
+import { controlPrefix } from '../base/control.ts'
 import { createClient } from '../client/client.ts'
 import type { Client } from '../client/client.ts'
 import { httpTransport } from '../client/http-transport.ts'
 import type { HttpTransportOptions } from '../client/http-transport.ts'
+import type { ControlRequest } from '../control/route.ts'
+import { controlRoutes } from '../control/routes.ts'
 import { parseKubeconfig } from './kubeconfig.ts'
 import type { KubeconfigAccess } from './kubeconfig.ts'
 import { kubeconfigsOf, readAccess, serverOverride } from './remote/access.ts'
@@ -17,7 +20,7 @@ export async function accessOf(context: CliContext, flags: TargetFlags): Promise
   const files = kubeconfigsOf(context, flags)
   if (files.length > 0) return readAccess(context, flags, files)
   const override = serverOverride(flags)
-  const text = await askSocket<string>(context, flags, { path: '/kubeconfig' })
+  const text = await askSocket(context, flags, controlRoutes.kubeconfig.request({ query: {} }))
   return { ...(await parseKubeconfig(text, 'of this machine')), ...override }
 }
 
@@ -61,4 +64,10 @@ export function usingClient<Arguments, Values extends TargetFlags>(
   work: (call: ClientCall<Arguments, Values>) => Promise<number>,
 ): Action<Arguments, Values> {
   return (context, args, flags) => withClient(context, flags, (client) => work({ context, client, args, flags }))
+}
+
+/** Sends a request for a control route through a client. The daemon is trusted to answer what the route declares. */
+export function askThrough<Answer>(client: Client, request: ControlRequest<Answer>): Promise<Answer>
+export function askThrough({ transport }: Client, { method = 'GET', path, body }: ControlRequest): Promise<unknown> {
+  return transport.send({ method, path: controlPrefix + path, body })
 }

@@ -5,6 +5,7 @@ import { request } from 'node:http'
 import type { ClusterStatus, DaemonState } from '../base/control.ts'
 import { createClient, type Client } from '../client/client.ts'
 import { httpTransport, type HttpTransport } from '../client/http-transport.ts'
+import { controlRoutes } from '../control/routes.ts'
 import { controlRequest } from './control-client.ts'
 import { notUp, upUnfinished } from './errors.ts'
 import type { Fault } from './machines/faults.ts'
@@ -113,7 +114,7 @@ export class LocalCluster {
     let failure: unknown
     for (const machine of asked) {
       try {
-        return await controlRequest<ClusterStatus>(machine.socket, { path: '/status', timeoutMs: 2_000 })
+        return await controlRequest(machine.socket, controlRoutes.status.request({ timeoutMs: 2_000 }))
       } catch (error) {
         failure = error
       }
@@ -122,7 +123,7 @@ export class LocalCluster {
   }
 
   async daemonState(name: string): Promise<DaemonState> {
-    return await controlRequest<DaemonState>(this.machine(name).socket, { path: '/state', timeoutMs: 1_000 })
+    return await controlRequest(this.machine(name).socket, controlRoutes.state.request({ timeoutMs: 1_000 }))
   }
 
   pids(): Promise<ReadonlyMap<string, MachinePids>> {

@@ -2,9 +2,9 @@
 // the user's kubeconfig, through the API.
 import { readdirSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
+import type { ControlRequest } from '../control/route.ts'
 import { failureCode } from '../platform/failures.ts'
 import { askAny } from './asking.ts'
-import type { ControlRequest } from './control-client.ts'
 import { badArgument, clusterStopped, daemonStarts, daemonUnreachable } from './errors.ts'
 import type { KubeconfigAccess } from './kubeconfig.ts'
 import { machineLayout, yardLayout } from './machines/layout.ts'
@@ -110,7 +110,7 @@ export function sayWhileWaiting({ err, isWatched }: Pick<CliContext, 'err' | 'is
 }
 
 /** Runs `send`, and shows a person who waits how far it is. */
-async function withProgress<Answer>(context: CliContext, request: ControlRequest, send: (request: ControlRequest) => Promise<Answer>): Promise<Answer> {
+async function withProgress<Answer>(context: CliContext, request: ControlRequest<Answer>, send: (request: ControlRequest<Answer>) => Promise<Answer>): Promise<Answer> {
   let isMoving = false
   const onSocket: ControlRequest['onSocket'] = (socket) => {
     const print = (line: string): void => {
@@ -132,17 +132,17 @@ async function withProgress<Answer>(context: CliContext, request: ControlRequest
 }
 
 /** Asks the command's cluster, over a socket or through the API. */
-export async function askDaemon<Answer = unknown>(context: CliContext, flags: TargetFlags, request: ControlRequest): Promise<Answer> {
+export async function askDaemon<Answer = unknown>(context: CliContext, flags: TargetFlags, request: ControlRequest<Answer>): Promise<Answer> {
   const access = await findTarget(context, flags)
-  if (access !== undefined) return withProgress(context, request, (whole) => remoteRequest<Answer>(access, whole))
-  return askSocket<Answer>(context, flags, request)
+  if (access !== undefined) return withProgress(context, request, (whole) => remoteRequest(access, whole))
+  return askSocket(context, flags, request)
 }
 
 /** Asks the first daemon on this machine that answers and can do it. */
-export async function askSocket<Answer = unknown>(context: CliContext, flags: TargetFlags, request: ControlRequest): Promise<Answer> {
+export async function askSocket<Answer = unknown>(context: CliContext, flags: TargetFlags, request: ControlRequest<Answer>): Promise<Answer> {
   nameLocalCluster(context, flags)
   try {
-    return await withProgress(context, request, (whole) => askAny<Answer>(sockets(context, flags), whole))
+    return await withProgress(context, request, (whole) => askAny(sockets(context, flags), whole))
   } catch (failure) {
     throw await explained(context, failure)
   }

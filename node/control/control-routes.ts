@@ -22,11 +22,11 @@ import { withAvailability } from './availability.ts'
 import { backupRoutes } from './backup-routes.ts'
 import type { ClusterAccess } from './cluster-access.ts'
 import { type ControlRoutes } from './control-server.ts'
-import { fieldOf } from '../base/control.ts'
 import { dashboardToken } from './dashboard-access.ts'
 import { exceptionFindings } from './exception-findings.ts'
 import { alreadyMember, peerHoldsVolumes, peerLives, removesItself } from './errors.ts'
 import { otherPeerFailed } from '../kubelet/remote/errors.ts'
+import { handling, refusing } from './handlers.ts'
 import { withPrograms } from './program-findings.ts'
 import { stateOf } from './fresh-routes.ts'
 import { forgetNode, takeDrainStep, withDataSafe } from './leaving.ts'
@@ -34,6 +34,7 @@ import { dashboardTokenSeconds } from './limits.ts'
 import { imageSendTimeoutMs } from '../kubelet/remote/limits.ts'
 import type { Location } from '../tunnel/member/location.ts'
 import { callKubelet } from '../kubelet/remote/other-kubelets.ts'
+import type { LoadedImages } from './routes.ts'
 import { statusOf } from './status.ts'
 import { pressureFindings } from './pressure-findings.ts'
 import { rebootFindings } from '../upgrade/reboots/findings.ts'
@@ -83,7 +84,6 @@ export interface MemberParts {
 /** Routes of a member. */
 export function memberRoutes(parts: MemberParts): ControlRoutes {
   const { store, peer, clock, name, access } = parts
-  const refuse = (): Promise<never> => Promise.reject(alreadyMember.make({ name }))
   const ofState = async (asker?: string): Promise<DoctorReport['findings']> => [
     ...await exceptionFindings(parts.client, clock.wallMs(), asker),
     ...pressureFindings(access.nodes()),
@@ -94,45 +94,45 @@ export function memberRoutes(parts: MemberParts): ControlRoutes {
   const complete = async (report: DoctorReport): Promise<DoctorReport> =>
     withAvailability(await withVolumes(withPrograms(report, access.nodes(), storedVolumes(store)), parts), parts)
   return {
-    'GET /state': () => Promise.resolve(stateOf(name, 'member', parts.awaitsEdge?.())),
-    'POST /init': refuse,
-    'POST /join': refuse,
-    'GET /status': async () => ({ ...statusOf(parts), volumes: await readVolumes(parts) }),
-    'GET /ready-nodes': () => Promise.resolve({ ready: readyNodes(parts) }),
-    'GET /kubeconfig': ({ query }) => access.adminKubeconfig(query.get('server') ?? access.sharedApi() ?? `https://${parts.host()}:${parts.apiPort}`),
+    ...handling({
+      state: () => Promise.resolve(stateOf(name, 'member', parts.awaitsEdge?.())),
+      status: async () => ({ ...statusOf(parts), volumes: await readVolumes(parts) }),
+      readyNodes: () => Promise.resolve({ ready: readyNodes(parts) }),
+      kubeconfig: ({ query }) => access.adminKubeconfig(query.server ?? access.sharedApi() ?? `https://${parts.host()}:${parts.apiPort}`),
+      dashboardToken: async ({ body }) => {
+        const { token, expires } = await dashboardToken(parts.client.transport, body.ttlSeconds ?? dashboardTokenSeconds)
+        return { token, expires, address: `https://${parts.host()}:${parts.apiPort}` }
+      },
+      removePeer: ({ argument, query }) => remove(parts, argument, { isForced: query.force, keepsKeys: query['keep-keys'] }),
+      drain: async ({ body }) => {
+        if (peer.removed()) return {}
+        if (body.step !== 'cancel' && isLastPeer(readPeers(store), name)) throw lastPeer.make({ name })
+        return withDataSafe(name, body, await takeDrainStep(parts.client, clock, name, body), parts.handOverImages)
+      },
+      leave: async ({ body }) => {
+        // It has nothing to hand over any more.
+        if (peer.removed()) return parts.leave()
+        const isForced = body.force
+        // Asked before the Pods are ended: the last peer has nobody to hand over to.
+        if (isLastPeer(readPeers(store), name)) throw lastPeer.make({ name })
+        const claims = isForced ? [] : await claimsAt(parts.client, name)
+        if (claims.length > 0) throw peerHoldsVolumes.make({ peer: name, claims })
+        if (!isForced) await parts.handOverImages?.()
+        await parts.leave()
+      },
+      // What `shoal doctor` on a follower does not see itself.
+      findings: async () => complete({ findings: await ofState(), views: [] }),
+      loadImage: ({ stream }) => spreadImage(parts, stream),
+    }),
+    ...refusing(['init', 'join'], () => alreadyMember.make({ name })),
     ...trustRoutes(parts),
-    'POST /dashboard-token': async ({ body }) => {
-      const { token, expires } = await dashboardToken(parts.client.transport, Number(fieldOf(await body(), 'ttlSeconds') ?? dashboardTokenSeconds))
-      return { token, expires, address: `https://${parts.host()}:${parts.apiPort}` }
-    },
-    'DELETE /peers/*': ({ argument, query }) => remove(parts, argument, { isForced: query.get('force') === 'true', keepsKeys: query.get('keep-keys') === 'true' }),
-    'POST /leave/drain': async ({ body }) => {
-      if (peer.removed()) return {}
-      const request = await body()
-      if (fieldOf(request, 'step') !== 'cancel' && isLastPeer(readPeers(store), name)) throw lastPeer.make({ name })
-      return withDataSafe(name, request, await takeDrainStep(parts.client, clock, name, request), parts.handOverImages)
-    },
-    'POST /leave': async ({ body }) => {
-      // It has nothing to hand over any more.
-      if (peer.removed()) return parts.leave()
-      const isForced = fieldOf(await body(), 'force') === true
-      // Asked before the Pods are ended: the last peer has nobody to hand over to.
-      if (isLastPeer(readPeers(store), name)) throw lastPeer.make({ name })
-      const claims = isForced ? [] : await claimsAt(parts.client, name)
-      if (claims.length > 0) throw peerHoldsVolumes.make({ peer: name, claims })
-      if (!isForced) await parts.handOverImages?.()
-      await parts.leave()
-    },
     ...survivorRoutes(peer, clock, examine, parts.location, complete, parts.checker),
-    // What `shoal doctor` on a follower does not see itself.
-    'GET /findings': async () => complete({ findings: await ofState(), views: [] }),
     ...volumeRoutes(parts),
     ...volumeContentRoutes(parts),
     ...replacingRoutes(parts),
     ...deletedVolumeRoutes(parts),
     ...rotationRoutes(parts),
     ...backupRoutes(parts),
-    'POST /images': ({ stream }) => spreadImage(parts, stream),
   }
 }
 
@@ -162,7 +162,7 @@ async function remove(parts: MemberParts, name: string, { isForced, keepsKeys }:
 }
 
 /** Gives an image archive to every peer: kept on disk once, then sent to each. */
-async function spreadImage(parts: MemberParts, archive: Readable): Promise<unknown> {
+async function spreadImage(parts: MemberParts, archive: Readable): Promise<LoadedImages> {
   mkdirSync(parts.archivesDirectory, { recursive: true, mode: 0o700 })
   const folder = mkdtempSync(join(parts.archivesDirectory, 'spread-'))
   const file = join(folder, 'archive.tar')

@@ -2,7 +2,7 @@
 import type { DaemonState } from '../base/control.ts'
 import { alreadyMember, memberStarts, notAMember } from './errors.ts'
 import { type ControlRoutes } from './control-server.ts'
-import { fieldOf } from '../base/control.ts'
+import { handling, refusing, type Requests } from './handlers.ts'
 
 export interface FreshParts {
   readonly name: string
@@ -10,7 +10,7 @@ export interface FreshParts {
   /** What a joiner waits for. */
   readonly waitsFor: string | undefined
   /** `given`: the options of the cluster's network that the command was given. */
-  readonly found: (given: unknown) => Promise<void>
+  readonly found: (given: Requests['init']['body']) => Promise<void>
   readonly join: (invitation: string) => Promise<void>
 }
 
@@ -20,24 +20,21 @@ export const stateOf = (name: string, state: DaemonState['state'], awaitsEdge = 
 
 /** Routes of a daemon that belongs to no cluster, or is not up yet as a member of one. */
 export function freshRoutes(parts: FreshParts): ControlRoutes {
-  const refuse = (): Promise<never> => Promise.reject((parts.state === 'joining' ? memberStarts : notAMember).make({ name: parts.name }))
+  const refusal = (): Error => (parts.state === 'joining' ? memberStarts : notAMember).make({ name: parts.name })
   return {
-    'GET /state': () => Promise.resolve({ ...stateOf(parts.name, parts.state), ...(parts.waitsFor === undefined ? {} : { waitsFor: parts.waitsFor }) }),
-    'POST /init': async ({ body }) => {
-      if (parts.state === 'joining') throw alreadyMember.make({ name: parts.name })
-      await parts.found(await body())
-      return stateOf(parts.name, 'member')
-    },
-    'POST /join': async ({ body }) => {
-      if (parts.state === 'joining') throw alreadyMember.make({ name: parts.name })
-      await parts.join(String(fieldOf(await body(), 'invitation') ?? ''))
-      return stateOf(parts.name, 'member')
-    },
-    'GET /status': refuse,
-    'GET /paths': refuse,
-    'POST /overlay': refuse,
-    'GET /kubeconfig': refuse,
-    'GET /tokens': refuse,
-    'POST /tokens': refuse,
+    ...handling({
+      state: () => Promise.resolve({ ...stateOf(parts.name, parts.state), ...(parts.waitsFor === undefined ? {} : { waitsFor: parts.waitsFor }) }),
+      init: async ({ body }) => {
+        if (parts.state === 'joining') throw alreadyMember.make({ name: parts.name })
+        await parts.found(body)
+        return stateOf(parts.name, 'member')
+      },
+      join: async ({ body }) => {
+        if (parts.state === 'joining') throw alreadyMember.make({ name: parts.name })
+        await parts.join(body.invitation)
+        return stateOf(parts.name, 'member')
+      },
+    }),
+    ...refusing(['status', 'paths', 'switchOverlay', 'kubeconfig', 'invitations', 'invite'], refusal),
   }
 }

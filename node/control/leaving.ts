@@ -5,12 +5,13 @@ import type { Client } from '../client/client.ts'
 import { ifNotFound } from '../client/errors.ts'
 import { nodes, pods } from '../client/resource-types.ts'
 import { type Clock, delay } from '../base/clock.ts'
-import { type DrainReport, fieldOf } from '../base/control.ts'
+import type { DrainReport } from '../base/control.ts'
 import type { Pod } from '../objects/generated/core-v1.ts'
 import { untoleratedTaint } from '../objects/pods/tolerations.ts'
 import type { Kubelet } from '../kubelet/types.ts'
 import { peerHoldsVolumes } from './errors.ts'
 import { dismissTimeoutMs, drainPollMs, drainTimeoutMs } from './limits.ts'
+import type { DrainRequest } from './routes.ts'
 
 /** Keeps away what a cordon does not: the Pods of DaemonSets come to cordoned nodes. */
 const leavingTaint = { key: 'shoal.dev/leaving', effect: 'NoExecute' }
@@ -21,18 +22,18 @@ const comesBack = (pod: Pod): boolean => untoleratedTaint(pod, [leavingTaint], [
 const podsOf = async (client: Client, node: string): Promise<readonly Pod[]> => (await client.resource(pods).list({ fieldSelector: `spec.nodeName=${node}` })).items
 
 /** One step of the drain that moves the node's Pods. Its code is loaded with the first. */
-export async function takeDrainStep(client: Client, clock: Clock, node: string, request: unknown): Promise<DrainReport> {
+export async function takeDrainStep(client: Client, clock: Clock, node: string, request: DrainRequest): Promise<DrainReport> {
   const { drainStep } = await import('./drain/steps.ts')
   return drainStep(client, clock, node, request)
 }
 
 /** Completes a step on the node that leaves. Throws SHOAL_PEER_HOLDS_VOLUMES and SHOAL_PEER_HOLDS_IMAGES. */
 export async function withDataSafe(
-  node: string, request: unknown, report: DrainReport, handOverImages: (() => Promise<void>) | undefined,
+  node: string, request: DrainRequest, report: DrainReport, handOverImages: (() => Promise<void>) | undefined,
 ): Promise<DrainReport> {
   const { claims = [], obstacles = [] } = report
   if (claims.length > 0) throw peerHoldsVolumes.make({ peer: node, claims })
-  if (fieldOf(request, 'step') === 'check' && obstacles.length === 0) await handOverImages?.()
+  if (request.step === 'check' && obstacles.length === 0) await handOverImages?.()
   return report
 }
 

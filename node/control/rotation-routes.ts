@@ -9,6 +9,7 @@ import type { Peer } from '../peer/peer.ts'
 import type { RotationRecord } from '../peer/keys/rotation.ts'
 import { rotationOverlapMs } from '../peer/limits.ts'
 import type { ControlRoutes } from './control-server.ts'
+import { handling } from './handlers.ts'
 
 export interface RotationParts {
   readonly peer: Pick<Peer, 'rotation' | 'keys'>
@@ -37,8 +38,8 @@ export function rotationUnderWay(record: RotationRecord | undefined, nowMs: numb
 
 /** Routes about the rotation of the keys. */
 export function rotationRoutes({ peer, client, clock }: RotationParts): ControlRoutes {
-  return {
-    'GET /keys/rotation': async () => {
+  return handling({
+    rotation: async () => {
       const { items } = await client
         .resource(secretType)
         .list({ fieldSelector: 'type=kubernetes.io/service-account-token' })
@@ -49,6 +50,6 @@ export function rotationRoutes({ peer, client, clock }: RotationParts): ControlR
       )
       return { ...view, keepsKubeconfigs: peer.keys.notesIssued() }
     },
-    'POST /keys/rotation': () => peer.rotation.wish(),
-  }
+    rotateKeys: () => peer.rotation.wish(),
+  })
 }

@@ -9,8 +9,8 @@ import type { RecoveryPlan } from '../peer/recovery/recovery-plan.ts'
 import { keysNotLost } from './errors.ts'
 import type { Location } from '../tunnel/member/location.ts'
 import { type ControlRoutes } from './control-server.ts'
-import { fieldOf } from '../base/control.ts'
 import { podNetworkProblems } from '../why/network/check-words.ts'
+import { handling } from './handlers.ts'
 import type { PodNetworkChecker } from './pod-network/on-demand.ts'
 import { ownExceptionFindings } from './exception-findings.ts'
 
@@ -25,8 +25,8 @@ type Complete = (report: DoctorReport) => Promise<DoctorReport>
 
 /** The routes of `shoal doctor`, of the paths between machines, and of taking a newer incarnation: every machine has them. */
 export function doctorRoutes({ survivors, agreed }: Pick<Peer, 'survivors' | 'agreed'>, network: ExamineNetwork = () => Promise.resolve([]), location?: Located, complete?: Complete, checker?: PodNetworkChecker): ControlRoutes {
-  return {
-    'GET /doctor': async (): Promise<DoctorReport> => {
+  return handling({
+    doctor: async (): Promise<DoctorReport> => {
       const names = new Set(survivors.examined().asked.map(({ name }) => name))
       const [{ findings, ...seen }, more, below, podNetwork] = await Promise.all([survivors.examine(), network((node) => names.has(node)), location?.examine(), checker?.check()])
       const tried = (podNetwork ?? []).flatMap(podNetworkProblems)
@@ -36,12 +36,12 @@ export function doctorRoutes({ survivors, agreed }: Pick<Peer, 'survivors' | 'ag
       const report = await complete?.(own) ?? own
       return { ...report, findings: report.findings.toSorted((a, b) => Number(a.level === 'warning') - Number(b.level === 'warning')) }
     },
-    'GET /paths': async () => ({ paths: await location?.paths() }),
-    'POST /rejoin': () => {
+    paths: async () => ({ paths: await location?.paths() }),
+    rejoin: () => {
       survivors.rejoin()
       return Promise.resolve()
     },
-  }
+  })
 }
 
 /** The same with those of `shoal recover`. */
@@ -49,16 +49,18 @@ export function survivorRoutes(peer: Pick<Peer, 'survivors' | 'keys' | 'agreed'>
   const { survivors, keys } = peer
   return {
     ...doctorRoutes(peer, network, location, complete, checker),
-    'GET /recovery': async () => preview(await survivors.plan(), keys.signers(), clock.wallMs()),
-    'POST /recovery': async ({ body }) => ({ chosen: (await survivors.recover(Number(fieldOf(await body(), 'incarnation') ?? 0))).name }),
-    'POST /keys': async () => {
-      const signers = keys.signers()
-      // Each is asked: a peer of whom nothing was heard yet, as after a recovery, counts as alive.
-      const present = [survivors.sight(), ...(await survivors.look()).flatMap(({ sight }) => sight ?? [])]
-      const holders = present.filter(({ peer: one }) => signers.includes(one)).map(({ name }) => name)
-      if (holders.length > 0) throw keysNotLost.make({ holders })
-      await keys.replace(clock.wallMs())
-    },
+    ...handling({
+      previewRecovery: async () => preview(await survivors.plan(), keys.signers(), clock.wallMs()),
+      recover: async ({ body }) => ({ chosen: (await survivors.recover(body.incarnation)).name }),
+      replaceLostKeys: async () => {
+        const signers = keys.signers()
+        // Each is asked: a peer of whom nothing was heard yet, as after a recovery, counts as alive.
+        const present = [survivors.sight(), ...(await survivors.look()).flatMap(({ sight }) => sight ?? [])]
+        const holders = present.filter(({ peer: one }) => signers.includes(one)).map(({ name }) => name)
+        if (holders.length > 0) throw keysNotLost.make({ holders })
+        await keys.replace(clock.wallMs())
+      },
+    }),
   }
 }
 

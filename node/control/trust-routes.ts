@@ -1,7 +1,7 @@
 // What the control socket answers about who belongs to the cluster as what: invitations, and the trust in a machine
 // that is there.
 import { guestLevel } from '../../protocol/base/levels.ts'
-import { isFollower, peerRole } from '../../protocol/base/roles.ts'
+import { isFollower } from '../../protocol/base/roles.ts'
 import { delay } from '../base/clock.ts'
 import { noAgreement } from '../peer/errors.ts'
 import { deleteInvitation, invite, listInvitations, manageTimeoutMs } from '../peer/joining/invitations.ts'
@@ -10,12 +10,9 @@ import { changeTrust } from '../peer/joining/trust-change.ts'
 import type { Peer } from '../peer/peer.ts'
 import { readPeers } from '../peer/records.ts'
 import { agreedLevel } from '../peer/writes/feature-levels.ts'
-import { needsAdminCertificate } from './errors.ts'
+import { handling } from './handlers.ts'
 import { levelLookMs, newClusterLevelMs } from './limits.ts'
 import { type ControlRoutes } from './control-server.ts'
-import { fieldOf } from '../base/control.ts'
-
-const daySeconds = 86_400
 
 export interface TrustParts {
   readonly peer: Pick<Peer, 'agreed' | 'identity' | 'keys' | 'role'>
@@ -35,28 +32,22 @@ async function whenGuestsAreKnown({ store, clock }: RemovalDeps): Promise<void> 
 
 /** Routes of `shoal token` and `shoal peer trust`. */
 export function trustRoutes({ peer, manage, holders }: TrustParts): ControlRoutes {
-  return {
-    'GET /tokens': () =>
+  return handling({
+    invitations: () =>
       Promise.resolve(
         listInvitations(manage.store).map((one) => ({
           ...one,
           hasExpired: Date.parse(one.expires) <= manage.clock.wallMs(),
         })),
       ),
-    'POST /tokens': async ({ body, caller }) => {
-      const asked = await body()
-      const ttlSeconds = Number(fieldOf(asked, 'ttlSeconds') ?? daySeconds)
-      if (caller?.isOwner === false && !(ttlSeconds <= daySeconds))
-        throw needsAdminCertificate.make({ what: 'an invitation for more than a day' })
-      const uses = Number(fieldOf(asked, 'uses') ?? 1)
-      const role = peerRole(fieldOf(asked, 'role'))
+    invite: async ({ body }) => {
+      const { ttlSeconds, uses, role } = body
       if (role === 'guest') await whenGuestsAreKnown(manage)
       return { invitation: await invite(manage, peer.identity.authority, { lifeMs: ttlSeconds * 1000, uses, role }) }
     },
-    'DELETE /tokens/*': ({ argument }) => deleteInvitation(manage, argument),
-    'PUT /peers/*': async ({ argument, body }) => {
-      const trusted = fieldOf(await body(), 'trusted')
-      if (typeof trusted !== 'boolean') throw new RangeError('`trusted` is true or false')
+    deleteInvitation: ({ argument }) => deleteInvitation(manage, argument),
+    trustPeer: async ({ argument, body }) => {
+      const { trusted } = body
       // If this copy takes the machine for a guest, nothing is written that could be refused; so the copy must not be
       // old.
       await peer.agreed.barrier(manageTimeoutMs)
@@ -66,7 +57,7 @@ export function trustRoutes({ peer, manage, holders }: TrustParts): ControlRoute
         const isDone = !trusted && argument === peer.identity.file.name && peer.role.confirmed === 'guest'
         if (!isDone || !noAgreement.is(error)) throw error
       })
-      return isFollower(readPeers(manage.store).find(({ name }) => name === argument)) ? { follows: true } : undefined
+      return isFollower(readPeers(manage.store).find(({ name }) => name === argument)) ? { follows: true } : {}
     },
-  }
+  })
 }

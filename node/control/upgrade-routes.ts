@@ -14,6 +14,7 @@ import type { Machine } from '../upgrade/machines.ts'
 import { fits, otherProcessors } from '../upgrade/plan.ts'
 import { type Package, readWish, type Wish, wishWrites } from '../upgrade/records.ts'
 import type { Upgrader, UpgraderDeps } from '../upgrade/upgrader.ts'
+import { handling } from './handlers.ts'
 
 export type UpgradeRouteParts = Pick<UpgraderDeps, 'store' | 'clock' | 'commit'> & {
   readonly upgrader: Upgrader
@@ -74,14 +75,14 @@ export function upgradeRoutes({ store, clock, commit, upgrader, name }: UpgradeR
     )
     if (result.kind === 'refused') throw upgradeRuns.make({ version: wish.build.version })
   }
-  return {
-    'GET /upgrade': () => Promise.resolve({ upgrade: upgrader.status() }),
-    'GET /upgrade/may': () => {
+  return handling({
+    upgradeStatus: () => Promise.resolve({ upgrade: upgrader.status() }),
+    checkUpgrade: () => {
       const machines = check()
       const processors = new Set(machines.flatMap(({ report }) => report?.build.processor || []))
       return Promise.resolve({ machines: machines.length, processors: [...processors] })
     },
-    'POST /upgrade': async ({ stream }) => {
+    upgrade: async ({ stream }) => {
       check()
       const { station } = upgrader
       if (station === undefined) throw memberStarts.make({ name })
@@ -103,10 +104,10 @@ export function upgradeRoutes({ store, clock, commit, upgrader, name }: UpgradeR
         if (!isWished) await station.tidy(readWish(store)?.package.hash, false)
       }
     },
-    'POST /upgrade/abort': async () => {
+    abortUpgrade: async () => {
       const wish = readWish(store)
       if (wish === undefined || wish.reached || wish.aim === 'back') throw noUpgrade.make({})
       await change({ ...wish, why: 'somebody aborted the upgrade' })
     },
-  }
+  })
 }

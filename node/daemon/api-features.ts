@@ -1,5 +1,6 @@
 // Connects Shoal's features to the API server.
 import type { ApiFeatures } from '../apiserver/features.ts'
+import { controlRoutes } from '../control/routes.ts'
 import { copySettings } from '../copies/admission/copy-settings.ts'
 import { moveVolumesFirst } from '../copies/admission/eviction-volumes.ts'
 import { isGuestsToWrite } from '../copies/admission/guest-volumes.ts'
@@ -19,5 +20,6 @@ export const apiFeatures: ApiFeatures = {
   nodeNeedsSecret: isKeyOfOwnVolume,
   beforeEviction: moveVolumesFirst,
   paths: trafficPaths,
+  commandRoutes: Object.values(controlRoutes),
   loadRollback: async () => (await import('../deploy/history/silent-rollback.ts')).silentRollback,
 }

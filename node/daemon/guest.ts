@@ -7,13 +7,14 @@ import { Informers } from '../client/informers.ts'
 import { withOutlines } from '../client/remote/outlines.ts'
 import { remoteTransport } from '../client/remote-transport.ts'
 import { nodes, pods, services } from '../client/resource-types.ts'
+import { handling, refusing } from '../control/handlers.ts'
 import { dialMachine } from '../identity/machine-dial.ts'
 import { DataDirectory } from '../peer/data-directory.ts'
 import type { Peer } from '../peer/peer.ts'
 import { PodNetworkChecker } from '../control/pod-network/on-demand.ts'
 import { ClusterAccess } from '../control/cluster-access.ts'
 import { type ControlRoutes } from '../control/control-server.ts'
-import { type ClusterStatus, type DoctorReport, fieldOf } from '../base/control.ts'
+import type { ClusterStatus, DoctorReport } from '../base/control.ts'
 import { stateOf } from '../control/fresh-routes.ts'
 import { statusOf } from '../control/status.ts'
 import { doctorRoutes } from '../control/survivor-routes.ts'
@@ -94,31 +95,32 @@ export async function runGuest(deps: MemberDeps, options: Settings, address: str
     removed: () => void kubelet.dismiss(),
   })
   logger.child('daemon').info(`this machine runs Pods as a ${storedRole(file)}`, { name, address })
-  const known = (): Promise<never> => Promise.reject(alreadyMember.make({ name }))
   const ownStatus = (): ClusterStatus => statusOf({ store, peer, access, apiPort })
   const complete = (report: DoctorReport): Promise<DoctorReport> =>
     isFollower(file) ? withFindingsOfState(report, asking) : withOwnPrograms(report, name, true)
   const ofGuest: ControlRoutes = {
-    'GET /status': () => askStatus(peer, clock, ownStatus()),
+    ...handling({
+      status: () => askStatus(peer, clock, ownStatus()),
+    }),
     '*': () => Promise.reject(guestOnly.make({ name, able: anyFullPeer(peer) })),
   }
   return {
-    'GET /state': () => Promise.resolve(stateOf(name, 'member', network.awaitsEdge())),
-    'POST /init': known,
-    'POST /join': known,
-    'POST /volumes/move-off': async ({ body }) => moveOffGuest(peer, fieldOf(await body(), 'begins') === true),
-    'POST /leave/drain': async ({ body }) => {
-      if (peer.removed()) return {}
-      const request = await body()
-      const handOver = keepsImages(file) ? () => imageKeeper.handOver() : undefined
-      return withDataSafe(name, request, await drainGuest(peer, request), handOver)
-    },
-    'POST /leave': async ({ body }) => {
-      const isForced = fieldOf(await body(), 'force') === true
-      if (keepsImages(file) && !isForced && !peer.removed()) await imageKeeper.handOver()
-      await leaveAsGuest({ peer, kubelet, clock }, isForced)
-      farewell()
-    },
+    ...handling({
+      state: () => Promise.resolve(stateOf(name, 'member', network.awaitsEdge())),
+      moveVolumesOff: async ({ body }) => moveOffGuest(peer, body.begins),
+      drain: async ({ body }) => {
+        if (peer.removed()) return {}
+        const handOver = keepsImages(file) ? () => imageKeeper.handOver() : undefined
+        return withDataSafe(name, body, await drainGuest(peer, body), handOver)
+      },
+      leave: async ({ body }) => {
+        const isForced = body.force
+        if (keepsImages(file) && !isForced && !peer.removed()) await imageKeeper.handOver()
+        await leaveAsGuest({ peer, kubelet, clock }, isForced)
+        farewell()
+      },
+    }),
+    ...refusing(['init', 'join'], () => alreadyMember.make({ name })),
     ...shutdown.routes(),
     ...doctorRoutes(peer, (isExamined) => network.examine(isExamined), location, complete, checker),
     ...(isFollower(file)

@@ -9,6 +9,7 @@ import { createClient } from '../client/client.ts'
 import { Informers } from '../client/informers.ts'
 import { SharedObjects } from '../client/shared-objects.ts'
 import { horizontalPodAutoscalers, nodes, services } from '../client/resource-types.ts'
+import { handling } from '../control/handlers.ts'
 import { authenticatedGroup, mastersGroup, nodesGroup } from '../identity/users.ts'
 import { monitorOf } from '../notify/of-peer.ts'
 import { DataDirectory } from '../peer/data-directory.ts'
@@ -186,11 +187,13 @@ export async function runMember(deps: MemberDeps, options: Settings, address: st
     ...monitor.routes,
     ...shutdown.routes(),
     ...upgradeRoutes({ store, clock, commit: manage.commit, upgrader, name }),
-    // For a follower that has held the state, and still keeps images.
-    'GET /images/named': async () => {
-      const { images, isCurrent } = await named()
-      return { images: [...images], isCurrent }
-    },
+    ...handling({
+      // For a follower that has held the state, and still keeps images.
+      namedImages: async () => {
+        const { images, isCurrent } = await named()
+        return { images: [...images], isCurrent }
+      },
+    }),
   }
   served.resolve(routes)
   return { peer, manage, api, objects, copying, routes, images: uploads.contents }

@@ -2,6 +2,7 @@
 // nothing; the other peers do. It can say how it stands, examine the others, and leave.
 import type { Clock } from '../base/clock.ts'
 import type { Logger } from '../base/logger.ts'
+import { handling, refusing } from '../control/handlers.ts'
 import type { Peer } from '../peer/peer.ts'
 import { removeSelf } from '../peer/joining/removal.ts'
 import type { StateStore } from '../store/types.ts'
@@ -23,20 +24,26 @@ export interface WitnessParts {
   readonly farewell: () => void
 }
 
+const needingState = [
+  'init', 'join', 'kubeconfig', 'invitations', 'invite', 'deleteInvitation', 'removePeer', 'loadImage', 'replaceLostKeys', 'backup', 'restore',
+  'rotation', 'rotateKeys', 'upgradeStatus', 'checkUpgrade', 'upgrade', 'abortUpgrade', 'switchOverlay',
+] as const
+
 /** What its control socket answers. */
 export function witnessRoutes({ store, peer, clock, logger, location, farewell }: WitnessParts): ControlRoutes {
   const { name } = peer.identity.file
-  const refuse = (): Promise<never> => Promise.reject(witnessOnly.make({ name }))
   logger.info('this peer witnesses', { name })
   return {
-    'GET /state': () => Promise.resolve(stateOf(name, 'member')),
-    'GET /status': () => Promise.resolve(statusOf({ store, peer, apiPort: 0 })),
-    'POST /leave': async () => {
-      const removal = { store, clock, commit: peer.agreed.commit.bind(peer.agreed), voters: () => peer.voters(), isPartial: true }
-      if (!peer.removed()) await removeSelf(removal, name, () => peer.removed())
-      farewell()
-    },
+    ...handling({
+      state: () => Promise.resolve(stateOf(name, 'member')),
+      status: () => Promise.resolve(statusOf({ store, peer, apiPort: 0 })),
+      leave: async () => {
+        const removal = { store, clock, commit: peer.agreed.commit.bind(peer.agreed), voters: () => peer.voters(), isPartial: true }
+        if (!peer.removed()) await removeSelf(removal, name, () => peer.removed())
+        farewell()
+      },
+    }),
     ...survivorRoutes(peer, clock, undefined, location, (report) => withOwnPrograms(report, name, false)),
-    ...Object.fromEntries(['POST /init', 'POST /join', 'GET /kubeconfig', 'GET /tokens', 'POST /tokens', 'DELETE /tokens/*', 'DELETE /peers/*', 'POST /images', 'POST /keys', 'POST /backup', 'POST /restore', 'GET /keys/rotation', 'POST /keys/rotation', 'GET /upgrade', 'GET /upgrade/may', 'POST /upgrade', 'POST /upgrade/abort', 'POST /overlay'].map((route) => [route, refuse])),
+    ...refusing(needingState, () => witnessOnly.make({ name })),
   }
 }

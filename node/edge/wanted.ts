@@ -2,7 +2,7 @@
 import { statSync } from 'node:fs'
 import { connect } from 'node:net'
 import { join } from 'node:path'
-import { edgeHeader } from '../base/control.ts'
+import { edgeHeader, statePath } from '../base/control.ts'
 import { socketOf } from './files.ts'
 import { probeTimeoutMs } from './limits.ts'
 import type { EdgeSettings } from './messages.ts'
@@ -23,7 +23,7 @@ export function isOlderDaemonRunning({ dataDirectory }: EdgeSettings): Promise<b
     socket.on('error', () => socket.destroy())
     socket.on('data', (chunk) => (answer += chunk.toString()))
     socket.once('close', () => resolve(answer.startsWith('HTTP/1.1 200') && lacksHeader(answer)))
-    socket.write('GET /state HTTP/1.0\r\n\r\n')
+    socket.write(`GET ${statePath} HTTP/1.0\r\n\r\n`)
   })
 }
 

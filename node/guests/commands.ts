@@ -9,6 +9,7 @@ import { passphraseHeader, placeHeader } from '../base/control.ts'
 import { messageOf } from '../base/errors.ts'
 import type { Logger } from '../base/logger.ts'
 import type { MembershipView } from '../base/views.ts'
+import { controlRoutes } from '../control/routes.ts'
 import type { ServeCommand } from '../kubelet/server/access.ts'
 import { answerRequest, type ControlCall, type ControlRoutes, Relayed } from '../control/control-server.ts'
 import { noHolder } from '../control/errors.ts'
@@ -16,23 +17,13 @@ import { otherPeerFailed } from '../kubelet/remote/errors.ts'
 import { holderConnectMs, holdersTriedMost } from './limits.ts'
 import { keepAliveMs } from '../kubelet/remote/limits.ts'
 
-/** They are about the machine that is asked, which answers them itself whatever it is. */
-const ownPaths: readonly string[] = [
-  '/state',
-  '/init',
-  '/join',
-  '/leave',
-  '/leave/drain',
-  '/rejoin',
-  '/shutdown',
-  '/kubeconfig',
-  '/volumes/move-off',
-]
+const isAboutCluster = (route: string): boolean =>
+  Object.values(controlRoutes).some(({ name, scope }) => name === route && scope === 'cluster')
 
 /** How a holder answers its followers. Its kubelet listens a moment before there are `routes`. */
 export function commandsOfFollowers(routes: Promise<ControlRoutes>, logger: Logger): ServeCommand {
   const passedOn = routes.then((all) =>
-    Object.fromEntries(Object.entries(all).filter(([route]) => !ownPaths.includes(route.split(' ')[1] ?? ''))),
+    Object.fromEntries(Object.entries(all).filter(([route]) => isAboutCluster(route))),
   )
   return async (target, exchange) => answerRequest(await passedOn, target, exchange, logger)
 }

@@ -3,6 +3,9 @@
 import { type Clock, delay } from '../base/clock.ts'
 import type { ClusterStatus, DoctorReport } from '../base/control.ts'
 import { required } from '../../protocol/base/assert.ts'
+import { handling } from '../control/handlers.ts'
+import type { ControlRequest } from '../control/route.ts'
+import { controlRoutes } from '../control/routes.ts'
 import type { NamedImages } from '../images/keeper.ts'
 import type { ClusterAccess } from '../control/cluster-access.ts'
 import type { ControlCall, ControlRoutes, Relayed } from '../control/control-server.ts'
@@ -27,12 +30,12 @@ export interface FollowerParts {
  */
 async function askHolder<Answer>(
   { passing, clock }: Pick<FollowerParts, 'passing' | 'clock'>,
-  target: string,
+  { method = 'GET', path }: ControlRequest<Answer>,
 ): Promise<Answer | undefined> {
   if (!passing.isInReach()) return undefined
   const ask = async (): Promise<Answer | undefined> => {
     try {
-      const answer = await passing.pass({ method: 'GET', target })
+      const answer = await passing.pass({ method, target: path })
       const text = await answer.text()
       return answer.isOk ? JSON.parse(text) : undefined
     } catch (error) {
@@ -67,7 +70,7 @@ export async function withFindingsOfState(
   report: DoctorReport,
   parts: Pick<FollowerParts, 'passing' | 'clock'>,
 ): Promise<DoctorReport> {
-  const told = await askHolder<DoctorReport>(parts, '/findings')
+  const told = await askHolder(parts, controlRoutes.findings.request())
   if (told === undefined) return report
   // Volumes and single points of failure are only in the holder's report.
   return { ...told, ...report, findings: [...report.findings, ...told.findings] }
@@ -75,10 +78,7 @@ export async function withFindingsOfState(
 
 /** The images that any object names. Without an answer nothing may be removed. */
 export async function namedInState(parts: Pick<FollowerParts, 'passing' | 'clock'>): Promise<NamedImages> {
-  const told = await askHolder<{ readonly images: readonly string[]; readonly isCurrent: boolean }>(
-    parts,
-    '/images/named',
-  )
+  const told = await askHolder(parts, controlRoutes.namedImages.request())
   return { images: new Set(told?.images), isCurrent: told?.isCurrent === true }
 }
 
@@ -88,19 +88,21 @@ export function followerRoutes(parts: FollowerParts): ControlRoutes {
   const pass = (call: ControlCall): Promise<Relayed> =>
     passing.pass({ ...call, ...required(call.line, 'the line of a request') }, call.argument)
   return {
-    'GET /status': async ({ line }) => {
-      const told = await askHolder<ClusterStatus>(parts, line?.target ?? '/status')
-      return told === undefined ? ownStatus() : statusThrough(told, ownStatus())
-    },
-    // Made here, so that it ends if this machine is removed.
-    'GET /kubeconfig': ({ query }) => access.adminKubeconfig(query.get('server') ?? access.sharedApi() ?? ownApi()),
-    'POST /dashboard-token': async (call) => {
+    ...handling({
+      status: async () => {
+        const told = await askHolder(parts, controlRoutes.status.request())
+        return told === undefined ? ownStatus() : statusThrough(told, ownStatus())
+      },
+      // Made here, so that it ends if this machine is removed.
+      kubeconfig: ({ query }) => access.adminKubeconfig(query.server ?? access.sharedApi() ?? ownApi()),
+    }),
+    [controlRoutes.dashboardToken.name]: async (call) => {
       const answer = await pass(call)
       return answer.isOk ? { ...JSON.parse(await answer.text()), address: ownApi() } : answer
     },
     // The argument names a machine, and no holder removes itself.
-    'DELETE /peers/*': pass,
-    'PUT /peers/*': pass,
+    [controlRoutes.removePeer.name]: pass,
+    [controlRoutes.trustPeer.name]: pass,
     '*': pass,
   }
 }

@@ -4,6 +4,8 @@ import type { PeerId } from '../../protocol/base/ids.ts'
 import { type Clock, delay } from '../base/clock.ts'
 import { type DrainReport, fieldOf } from '../base/control.ts'
 import type { Client } from '../client/client.ts'
+import { readFields } from '../control/fields.ts'
+import { drainFields, type DrainRequest } from '../control/routes.ts'
 import type { Kubelet } from '../kubelet/types.ts'
 import type { MovesReport } from '../copies/api.ts'
 import { peerUnknown } from '../peer/errors.ts'
@@ -63,8 +65,8 @@ export function guestFarewells(
       return undefined
     const asker = readPeers(manage.store).find(({ peer }) => peer === from)
     if (question['what'] === drainTopic) {
-      const report =
-        asker?.role === 'guest' ? await takeDrainStep(client, manage.clock, asker.name, question['request']) : {}
+      const request = readFields(drainFields, (name) => fieldOf(question['request'], name))
+      const report = asker?.role === 'guest' ? await takeDrainStep(client, manage.clock, asker.name, request) : {}
       return Buffer.from(JSON.stringify(report))
     }
     if (question['what'] === movesTopic) {
@@ -106,12 +108,12 @@ export async function moveOffGuest(peer: LeavingGuest['peer'], begins: boolean):
 }
 
 /** Has a full peer take one step of the guest's drain. Throws SHOAL_NO_FULL_PEER. */
-export async function drainGuest(peer: Pick<Peer, 'askFullPeer'>, request: unknown): Promise<DrainReport> {
+export async function drainGuest(peer: Pick<Peer, 'askFullPeer'>, request: DrainRequest): Promise<DrainReport> {
   const reply = await peer.askFullPeer(Buffer.from(JSON.stringify({ what: drainTopic, request })))
   if (!('frame' in reply)) throw noFullPeer.make({ why: reply.why })
   const report = parseObject(reply.frame)
   // An older full peer cannot read the question, and ends the Pods when the guest leaves.
-  if (report === undefined && fieldOf(request, 'step') !== 'check')
+  if (report === undefined && request.step !== 'check')
     throw noFullPeer.make({ why: 'the one that answers now is of an older version' })
   return report ?? {}
 }

@@ -2,11 +2,11 @@
 // explanations are loaded only by the peer that reports, and the code that sends with the first message.
 import type { PeerId } from '../../protocol/base/ids.ts'
 import type { PeerRecord } from '../../protocol/engine/types.ts'
-import { fieldOf } from '../base/control.ts'
 import type { Finding } from '../base/findings.ts'
 import type { Startable } from '../base/lifecycle.ts'
 import type { Logger } from '../base/logger.ts'
 import type { ControlRoutes } from '../control/control-server.ts'
+import { handling } from '../control/handlers.ts'
 import type { Secret } from '../objects/generated/core-v1.ts'
 import { DataDirectory } from '../peer/data-directory.ts'
 import { secretsPrefix } from '../peer/keys/secrets-at-rest.ts'
@@ -113,12 +113,12 @@ export function monitorOf(parts: PeerParts): PeerMonitor {
       const asker = question['what'] === topic ? fullPeers(peer).find((record) => record.peer === from) : undefined
       return asker && Buffer.from(JSON.stringify(await monitor.answer(asker.name, question)))
     },
-    routes: {
-      'GET /problems': async () => ({ ...(await monitor.history()), featureLevel: agreedLevel(store) }),
-      'POST /notify/test': async ({ body }) => ({
+    routes: handling({
+      problems: async () => ({ ...(await monitor.history()), featureLevel: agreedLevel(store) }),
+      testReceiver: async ({ body }) => ({
         sender: peer.identity.file.name,
-        failure: await monitor.test(String(fieldOf(await body(), 'name'))),
+        failure: await monitor.test(body.name),
       }),
-    },
+    }),
   }
 }

@@ -4,6 +4,7 @@
 import { existsSync } from 'node:fs'
 import type { Startable } from '../base/lifecycle.ts'
 import type { ControlRoutes } from '../control/control-server.ts'
+import { handling } from '../control/handlers.ts'
 import { publishedTtlMs } from '../public-dns/model/status.ts'
 import type { SequenceDeps } from './sequence.ts'
 
@@ -63,7 +64,7 @@ export class Shutdown implements Startable {
 
   /** For watch.sh. */
   routes(): ControlRoutes {
-    return { 'POST /shutdown': () => this.begin(), 'DELETE /shutdown': () => this.cancel() }
+    return handling({ shutDown: () => this.begin(), cancelShutdown: () => this.cancel() })
   }
 
   async #run(cancelled: AbortSignal): Promise<void> {

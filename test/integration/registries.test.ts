@@ -110,7 +110,7 @@ describe('integration / registries', () => {
 
   describe('deploying', () => {
     const command = new TestCommand()
-    const consent = { withRegistryAuth: true }
+    const consent = { withRegistryAuth: true } as const
     let bench: DeployBench
     let image: string
     let first: string

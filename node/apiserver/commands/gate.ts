@@ -1,6 +1,6 @@
 // Decides whether a request may use a route of the control socket, beyond what RBAC says of its name, and passes it to
 // the daemon. A wildcard in a role that was written for something else must not give anybody a backup or a token.
-import { type ControlCaller, controlPrefix } from '../../base/control.ts'
+import { type ControlCaller, controlPrefix, type RouteAccess } from '../../base/control.ts'
 import { ApiError } from '../../client/errors.ts'
 import type { ClientCertificate } from '../../identity/authentication.ts'
 import { isAdministrator } from '../../identity/rbac.ts'
@@ -10,7 +10,7 @@ import { sessionToken } from '../dashboard/session.ts'
 import { decodeSegment } from '../request-info.ts'
 import type { Rest } from '../rest.ts'
 import { forbiddenPath, noSuchResource } from '../status.ts'
-import { type OpenRoute, openRouteOf } from './routes.ts'
+import { openRouteOf } from './routes.ts'
 
 /** A request that may use its route. */
 export interface AllowedCommand {
@@ -28,6 +28,7 @@ export type RunCommand = (command: AllowedCommand) => Promise<Answer>
 /** What the gate needs of the API server. */
 export interface GateDeps {
   readonly rest: Pick<Rest, 'rbac' | 'storage'>
+  readonly routes: readonly RouteAccess[]
   readonly run: RunCommand | undefined
 }
 
@@ -43,9 +44,8 @@ function isOwner({ user, headers = {} }: Call, certificate: ClientCertificate | 
 }
 
 /** Brings this peer's copy up to date if there is a quorum: rights may have been revoked through another peer. */
-async function catchUp({ storage }: GateDeps['rest'], route: OpenRoute, caller: ControlCaller): Promise<void> {
-  // A peer that is cut off would renew a certificate that the others have revoked.
-  if (route.name === 'GET /kubeconfig') return storage.freshForWrite()
+async function catchUp({ storage }: GateDeps['rest'], route: RouteAccess, caller: ControlCaller): Promise<void> {
+  if (route.needsQuorum) return storage.freshForWrite()
   try {
     await storage.fresh()
   } catch (error) {
@@ -56,22 +56,22 @@ async function catchUp({ storage }: GateDeps['rest'], route: OpenRoute, caller: 
 
 /** Answers a request below /shoal/control that RBAC has allowed. Throws 403, and 503 if this peer cannot tell. */
 export async function answerCommand(
-  { rest, run }: GateDeps,
+  { rest, routes, run }: GateDeps,
   call: Call,
   certificate: ClientCertificate | undefined,
 ): Promise<Answer> {
   if (run === undefined) throw noSuchResource()
   const path = call.path.slice(controlPrefix.length)
-  const route = openRouteOf(call.method, path)
+  const route = openRouteOf(routes, call.method, path)
   if (route === undefined) throw forbiddenPath(`${call.method} ${path} is not served through the API: run it on a peer`)
   if (isFromBrowser(call)) throw forbiddenPath('commands are not accepted from browsers or dashboard sessions')
 
   const caller = { name: call.user.name, isOwner: isOwner(call, certificate) }
   await catchUp(rest, route, caller)
   const who = `User ${JSON.stringify(caller.name)}`
-  if (route.clearance !== 'reader' && !isAdministrator(call.user, rest.rbac))
+  if (route.access !== 'reader' && !isAdministrator(call.user, rest.rbac))
     throw forbiddenPath(`${who} is not an administrator of the cluster`)
-  if (route.clearance === 'owner' && !caller.isOwner)
+  if (route.access === 'owner' && !caller.isOwner)
     throw forbiddenPath(`${who} did not sign in with the admin certificate, which this command needs`)
 
   const argument = route.name.endsWith('*') ? decodeSegment(path.slice(path.lastIndexOf('/') + 1)) : ''

@@ -1,6 +1,6 @@
 // The cluster of the user's kubeconfig as the one that new machines join. It invites through its API, so `shoal add`
 // needs no ssh to any of its nodes.
-import type { ClusterStatus } from '../../base/control.ts'
+import { controlRoutes } from '../../control/routes.ts'
 import { currentContextOf, readContext } from '../kubeconfig.ts'
 import { remoteRequest } from '../remote/request.ts'
 import { invitationTtlSeconds, requestTimeoutMs } from './limits.ts'
@@ -19,10 +19,10 @@ export async function openCluster(
   asGuests: boolean,
 ): Promise<InvitingCluster> {
   const { access } = await readContext(files, context)
-  const status = await remoteRequest<ClusterStatus>(access, { path: '/status', timeoutMs: requestTimeoutMs })
+  const status = await remoteRequest(access, controlRoutes.status.request({ timeoutMs: requestTimeoutMs }))
   // A user who may not manage invitations is refused before any machine is changed.
-  await remoteRequest(access, { path: '/tokens', timeoutMs: requestTimeoutMs })
-  const body = { uses: 1, ttlSeconds: invitationTtlSeconds, role: asGuests ? 'guest' : 'peer' }
+  await remoteRequest(access, controlRoutes.invitations.request({ timeoutMs: requestTimeoutMs }))
+  const body = { uses: 1, ttlSeconds: invitationTtlSeconds, role: asGuests ? 'guest' : 'peer' } as const
   return {
     host: `the context ${context}`,
     membership: {
@@ -31,8 +31,8 @@ export async function openCluster(
       hasTunnel: status.network?.overlay === 'wireguard',
     },
     invite: async () => {
-      const request = { method: 'POST', path: '/tokens', body, timeoutMs: requestTimeoutMs } as const
-      const { invitation } = await remoteRequest<{ readonly invitation: string }>(access, request)
+      const request = controlRoutes.invite.request({ body, timeoutMs: requestTimeoutMs })
+      const { invitation } = await remoteRequest(access, request)
       return `${invitation}\n`
     },
   }

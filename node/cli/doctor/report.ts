@@ -5,6 +5,7 @@ import { availableParallelism, release, totalmem } from 'node:os'
 import { parseEnv } from 'node:util'
 import type { DoctorReport } from '../../base/control.ts'
 import { messageOf } from '../../base/errors.ts'
+import { controlRoutes } from '../../control/routes.ts'
 import { expecting } from '../../platform/failures.ts'
 import { runCommand } from '../../platform/processes.ts'
 import { badArgument } from '../errors.ts'
@@ -81,7 +82,7 @@ export async function writeReport(
       optionNames: Object.keys(options).filter((name) => /^(SHOAL_[A-Z_]+|\w+_PROXY)$/i.test(name)),
     },
     doctor: await orReason(examine),
-    status: await orReason(() => askDaemon(context, flags, { path: '/status' })),
+    status: await orReason(() => askDaemon(context, flags, controlRoutes.status.request())),
     node: await readNode(context, flags),
   }
   const secrets = [options, context.environment].flatMap(secretsIn)

@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import type { DaemonState } from '../../base/control.ts'
 import { daemonOptions } from '../../config/options.ts'
+import { controlRoutes } from '../../control/routes.ts'
 import { replaceFileSync, writeFileAtomicSync } from '../../platform/files/atomic-write.ts'
 import { syncFileSystem } from '../../platform/files/sync.ts'
 import { badProxy } from '../../platform/outside/errors.ts'
@@ -159,7 +160,7 @@ async function restart(): Promise<void> {
 /** How the daemon of this machine stands; undefined when none answers. */
 async function daemonNow(): Promise<DaemonState | undefined> {
   try {
-    return await controlRequest<DaemonState>(join(daemonOptions.dataDirectory.default, 'shoal.sock'), { path: '/state', timeoutMs: 10_000 })
+    return await controlRequest(join(daemonOptions.dataDirectory.default, 'shoal.sock'), controlRoutes.state.request({ timeoutMs: 10_000 }))
   } catch (error) {
     if (daemonUnreachable.is(error)) return undefined
     throw error

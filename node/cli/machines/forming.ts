@@ -4,6 +4,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { PeerRole } from '../../../protocol/base/roles.ts'
 import type { DaemonState } from '../../base/control.ts'
+import { controlRoutes } from '../../control/routes.ts'
 import { askAny } from '../asking.ts'
 import { controlRequest } from '../control-client.ts'
 import { daemonUnreachable, notReady } from '../errors.ts'
@@ -35,7 +36,7 @@ export function lastWords(machine: FormingMachine): string {
 async function daemonState(machine: FormingMachine): Promise<DaemonState | undefined> {
   if (!existsSync(machine.socket)) return undefined
   try {
-    return await controlRequest<DaemonState>(machine.socket, { path: '/state', timeoutMs: 2_000 })
+    return await controlRequest(machine.socket, controlRoutes.state.request({ timeoutMs: 2_000 }))
   } catch {
     // The socket of the last life, or a daemon that still starts: the caller asks again until its deadline.
     return undefined
@@ -77,7 +78,7 @@ async function takeSteps(machines: readonly FormingMachine[], pace: Pace, progre
   const founder = members[0] ?? machines[0]
   if (founder === undefined) return
   if (members.length === 0) {
-    await controlRequest(founder.socket, { method: 'POST', path: '/init', body: founding, timeoutMs: pace.daemonMs })
+    await controlRequest(founder.socket, controlRoutes.init.request({ body: founding, timeoutMs: pace.daemonMs }))
     progress.step(`${founder.name} made the cluster`)
     members.push(founder)
   }
@@ -86,8 +87,8 @@ async function takeSteps(machines: readonly FormingMachine[], pace: Pace, progre
   const invitations = new Map<PeerRole, string>()
   for (const role of new Set(joiners.map(roleOf))) {
     const uses = joiners.filter((machine) => roleOf(machine) === role).length
-    const request = { method: 'POST', path: '/tokens', body: { uses, ttlSeconds: invitationSeconds, role }, timeoutMs: pace.daemonMs } as const
-    invitations.set(role, (await askAny<{ readonly invitation: string }>(members.map(({ socket }) => socket), request)).invitation)
+    const request = controlRoutes.invite.request({ body: { uses, ttlSeconds: invitationSeconds, role }, timeoutMs: pace.daemonMs })
+    invitations.set(role, (await askAny(members.map(({ socket }) => socket), request)).invitation)
   }
   let joined = machines.length - joiners.length
   await inTurns(joiners, pace.atOnce, async (machine) => {

@@ -1,7 +1,7 @@
 // Lets the host reach the machines of `shoal up` at their InternalIPs, though these are addresses in the tunnel:
 // scripts that ask a Node for its address and then call a node port there work as with VXLAN. Each yard has a range of
 // its own for that. Homes cannot be reached so.
-import type { ClusterStatus } from '../../base/control.ts'
+import { controlRoutes } from '../../control/routes.ts'
 import { runCommand } from '../../platform/processes.ts'
 import { askAny } from '../asking.ts'
 import { yardFailed } from '../errors.ts'
@@ -24,7 +24,7 @@ export async function routeInternalAddresses(config: YardConfig): Promise<void> 
     { length: config.peers },
     (_, at) => machineLayout(config.home, config.subnet, at + 1).socket,
   )
-  const { peers, network } = await askAny<ClusterStatus>(sockets, { path: '/status', timeoutMs: 30_000 })
+  const { peers, network } = await askAny(sockets, controlRoutes.status.request({ timeoutMs: 30_000 }))
   // A cluster that people have made themselves on these machines has another range.
   if (network?.tunnel !== rangeOf(config)) return
   const lines = peers.flatMap(({ address, tunnelAddress }) =>

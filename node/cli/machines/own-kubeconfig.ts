@@ -1,6 +1,7 @@
 // The kubeconfig in the home of `shoal up`: an administrator's, by way of the relay, so that it holds whichever peer
 // dies.
 import { chmodSync, rmSync, writeFileSync } from 'node:fs'
+import { controlRoutes } from '../../control/routes.ts'
 import { askAny } from '../asking.ts'
 import { type YardConfig, yardLayout } from './layout.ts'
 
@@ -10,10 +11,8 @@ export async function writeOwnKubeconfig(
   sockets: readonly string[],
   timeoutMs: number,
 ): Promise<string> {
-  const text = await askAny<string>(sockets, {
-    path: `/kubeconfig?server=${encodeURIComponent(`https://127.0.0.1:${apiPort}`)}`,
-    timeoutMs,
-  })
+  const request = controlRoutes.kubeconfig.request({ query: { server: `https://127.0.0.1:${apiPort}` }, timeoutMs })
+  const text = await askAny(sockets, request)
   const { kubeconfig } = yardLayout(home)
   rmSync(kubeconfig, { force: true })
   writeFileSync(kubeconfig, text, { mode: 0o600 })

@@ -1,25 +1,24 @@
 // Reads the cluster's history of problems, and makes the lines of `shoal why --since`.
 import { servingLevel } from '../../../protocol/base/levels.ts'
-import { controlPrefix } from '../../base/control.ts'
 import type { Client } from '../../client/client.ts'
 import { ApiError } from '../../client/errors.ts'
-import { fetchDocument } from '../../why/reading/explaining.ts'
+import { controlRoutes } from '../../control/routes.ts'
 import { type History, type Incident, readHistory } from '../../notify/model/history.ts'
 import { historyMs } from '../../notify/model/limits.ts'
 import { incidentJson, incidentLines } from '../../notify/model/message.ts'
 import { titleOf } from '../../notify/model/problem.ts'
-import { numberIn } from '../../objects/access.ts'
 import { shortDuration } from '../../objects/times.ts'
+import { askThrough } from '../kube-client.ts'
 import { problemsNotTracked } from './errors.ts'
 
 /** Throws SHOAL_PROBLEMS_NOT_TRACKED, and the API's refusal for a user who is not an administrator. */
 export async function fetchHistory(client: Client): Promise<History> {
-  const answer = await fetchDocument(client, `${controlPrefix}/problems`).catch((error: unknown) => {
+  const answer = await askThrough(client, controlRoutes.problems.request()).catch((error: unknown) => {
     const isUnknown = error instanceof ApiError && (error.code === 404 || error.message.includes('is not served'))
     throw isUnknown ? problemsNotTracked.make({}, error) : error
   })
   const history = readHistory(answer)
-  if (history === undefined || (numberIn(answer, 'featureLevel') ?? 0) < servingLevel) throw problemsNotTracked.make({})
+  if (history === undefined || (answer.featureLevel ?? 0) < servingLevel) throw problemsNotTracked.make({})
   return history
 }
 

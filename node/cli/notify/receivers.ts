@@ -1,11 +1,11 @@
 // What the verbs of `shoal notify` do. Receivers are written as Secrets, with the user's own rights.
 import { unescape } from 'node:querystring'
 import { buffer } from 'node:stream/consumers'
-import { controlPrefix, fieldOf } from '../../base/control.ts'
 import { durationMs, inSingleUnit } from '../../base/durations.ts'
 import { savedText } from '../../base/saved-text.ts'
 import type { Client } from '../../client/client.ts'
 import { secrets } from '../../client/resource-types.ts'
+import { controlRoutes } from '../../control/routes.ts'
 import type { Delivery } from '../../notify/model/history.ts'
 import { maxReceivers, pingSeconds } from '../../notify/model/limits.ts'
 import {
@@ -23,7 +23,7 @@ import {
 } from '../../notify/model/receivers.ts'
 import { certificatesIn } from '../acme/settings.ts'
 import { badArgument } from '../errors.ts'
-import type { ClientCall } from '../kube-client.ts'
+import { askThrough, type ClientCall } from '../kube-client.ts'
 import { plainLine } from '../pod-words.ts'
 import { table } from '../table.ts'
 import { type JsonFlag, secondsFlag } from '../verb.ts'
@@ -132,9 +132,7 @@ export async function list({ client, flags, context: { out } }: ClientCall<reado
 /** `shoal notify test`. */
 export async function test({ client, args, context: { out } }: ClientCall<readonly [string?]>): Promise<number> {
   const tryOne = async ({ name }: Receiver): Promise<boolean> => {
-    const answer = await client.transport.send({ method: 'POST', path: `${controlPrefix}/notify/test`, body: { name } })
-    const sender = String(fieldOf(answer, 'sender'))
-    const failure = String(fieldOf(answer, 'failure'))
+    const { sender, failure } = await askThrough(client, controlRoutes.testReceiver.request({ body: { name } }))
     out(plainLine(failure === '' ? `${name}: sent by ${sender}` : `${name}: failed on ${sender}: ${failure}`))
     return failure === ''
   }

@@ -5,7 +5,9 @@ import { controlPrefix, fieldOf } from '../../base/control.ts'
 import { messageOf } from '../../base/errors.ts'
 import { badCredentials } from '../../client/errors.ts'
 import { httpOnlyConnectMs } from '../../client/limits.ts'
-import { type ControlRequest, type Endpoint, refusal, sendRequest } from '../control-client.ts'
+import type { ControlRequest } from '../../control/route.ts'
+import { controlRoutes } from '../../control/routes.ts'
+import { type Endpoint, refusal, sendRequest } from '../control-client.ts'
 import { badKubeconfig, requestRefused } from '../errors.ts'
 import type { KubeconfigAccess } from '../kubeconfig.ts'
 import { clusterOutOfReach, commandForbidden, noRemoteCommands } from './errors.ts'
@@ -65,12 +67,15 @@ const probed = new WeakSet<KubeconfigAccess>()
 /** No passphrase or file is sent to a server that does not know what to do with it. */
 async function probe(access: KubeconfigAccess, endpoint: Endpoint): Promise<void> {
   if (probed.has(access)) return
-  await sendRequest(endpoint, { path: '/state', timeoutMs: probeTimeoutMs })
+  await sendRequest(endpoint, controlRoutes.state.request({ timeoutMs: probeTimeoutMs }))
   probed.add(access)
 }
 
 /** Answers as `controlRequest` does. Throws SHOAL_CLUSTER_OUT_OF_REACH, SHOAL_NO_REMOTE_COMMANDS, and refusals. */
-export async function remoteRequest<Answer>(access: KubeconfigAccess, options: ControlRequest): Promise<Answer> {
+export async function remoteRequest<Answer>(
+  access: KubeconfigAccess,
+  options: ControlRequest<Answer>,
+): Promise<Answer> {
   const endpoint = await endpointOf(access)
   if ((options.method ?? 'GET') !== 'GET') await probe(access, endpoint)
   const opened = await options.openStream?.()

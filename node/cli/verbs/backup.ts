@@ -7,8 +7,8 @@ import type { BackupHead } from '../../backup/file/types.ts'
 import { backupName } from '../../backup/places/names.ts'
 import { isBucket } from '../../backup/places/place.ts'
 import { compatibleEvery, keepIn } from '../../backup/schedule.ts'
-import type { ClusterStatus } from '../../base/control.ts'
 import { messageOf, ShoalError } from '../../base/errors.ts'
+import { controlRoutes } from '../../control/routes.ts'
 import { placeFields, saveAt, saveToStdout } from '../backup-places.ts'
 import { badArgument, notReady, requestRefused } from '../errors.ts'
 import { askPassphrase, passphraseFlag, passphraseInFile } from '../passphrase.ts'
@@ -113,7 +113,7 @@ export function describeSaved(
 /** Sets the schedule, and waits for its first backup. */
 async function schedule(context: CliContext, flags: BackupFlags, target: string, interval: string): Promise<number> {
   if (interval === 'never') {
-    await askDaemon(context, flags, { method: 'DELETE', path: '/backup/schedule' })
+    await askDaemon(context, flags, controlRoutes.unscheduleBackups.request())
     context.out('There are no backups on a schedule any more. Those that were made stay.')
     return 0
   }
@@ -133,7 +133,7 @@ async function schedule(context: CliContext, flags: BackupFlags, target: string,
     ...(passphrase === undefined ? {} : { passphrase }),
     ...(withVolumes ? { volumes: true } : {}),
   }
-  await askDaemon(context, flags, { method: 'PUT', path: '/backup/schedule', body: { fields } })
+  await askDaemon(context, flags, controlRoutes.scheduleBackups.request({ body: { fields } }))
   context.out(
     `The peers save ${withVolumes ? 'objects and volumes' : 'all objects'} to ${to} every ${every}, and keep the last ${keep}. The first one is made now.`,
   )
@@ -143,7 +143,7 @@ async function schedule(context: CliContext, flags: BackupFlags, target: string,
     )
   const first = await poll(
     async () => {
-      const { backup } = await askDaemon<ClusterStatus>(context, flags, { path: '/status' })
+      const { backup } = await askDaemon(context, flags, controlRoutes.status.request())
       return backup?.to === to && backup.every === every ? backup : undefined
     },
     { everyMs: pollMs, timeoutMs: firstTimeoutMs },
@@ -197,13 +197,7 @@ export const backupVerb = defineVerb({
       return backUpWithVolumes(context, flags, target, { passphrase, keys: flags.keys === true })
     const body = passphrase === undefined ? {} : { passphrase, keys: flags.keys === true }
     const passing = await Passing.begin(
-      await askDaemon<Readable>(context, flags, {
-        method: 'POST',
-        path: '/backup',
-        body,
-        takesStream: true,
-        timeoutMs: silenceMs,
-      }),
+      await askDaemon(context, flags, controlRoutes.backup.request({ body, timeoutMs: silenceMs })),
     )
     let where = 'the pipe'
     if (target === '-') await saveToStdout(passing.bytes())

@@ -1,7 +1,8 @@
 // The verbs that look at a cluster and change who belongs to it.
 import { broken, type Finding, reported } from '../../base/findings.ts'
+import { controlRoutes } from '../../control/routes.ts'
 import { cutOffWarning } from '../../objects/volumes/fencing.ts'
-import type { BackupStatus, ClusterStatus, PeerStatus, RemovalView } from '../../base/control.ts'
+import type { BackupStatus, ClusterStatus, PeerStatus } from '../../base/control.ts'
 import { fewMachines } from '../../base/many.ts'
 import { pathWords, roundTripWords } from '../../base/path-words.ts'
 import { copyFindings } from '../../why/volumes/overview.ts'
@@ -29,7 +30,7 @@ type StatusFlags = Flags<typeof statusFlags>
 const pairsShown = 21
 
 async function readStatus(context: CliContext, flags: StatusFlags): Promise<ClusterStatus> {
-  const status = await askDaemon<ClusterStatus>(context, flags, { path: '/status' })
+  const status = await askDaemon(context, flags, controlRoutes.status.request())
   const isLocal = (await findTarget(context, flags)) === undefined
   const pids = await machinePids(context.home)
   const peers = status.peers.map((peer): PeerStatus => {
@@ -41,8 +42,8 @@ async function readStatus(context: CliContext, flags: StatusFlags): Promise<Clus
   })
   // In a large cluster that takes questions to some dozen machines, and tells of those alone.
   const wantsPaths = peers.length <= fewMachines || flags.verbose === true
-  const paths = status.network?.tunnel === undefined || !wantsPaths ? {} : await askDaemon<Pick<ClusterStatus, 'paths'>>(context, flags, { path: '/paths' })
-  return { ...status, peers, ...paths }
+  const { paths } = status.network?.tunnel === undefined || !wantsPaths ? {} : await askDaemon(context, flags, controlRoutes.paths.request())
+  return { ...status, peers, ...(paths === undefined ? {} : { paths }) }
 }
 
 /** Whether the schedule holds, in a line. */
@@ -133,7 +134,7 @@ async function adminKubeconfig(context: CliContext, flags: TargetFlags): Promise
   const access = await findTarget(context, target)
   if (access !== undefined) return renewedKubeconfig(context, target, access)
   const server = flags.server ?? relayOf(context, flags)
-  return askDaemon<string>(context, target, { path: `/kubeconfig${server === undefined ? '' : `?server=${encodeURIComponent(server)}`}` })
+  return askDaemon(context, target, controlRoutes.kubeconfig.request({ query: { server } }))
 }
 
 export const kubeconfigVerb = defineVerb({
@@ -179,11 +180,8 @@ export const peerRemoveVerb = defineVerb({
   examples: ['shoal peer remove beta'],
   run: async (context, [name], flags) => {
     await checkKeepsAccess(context, flags, name)
-    const query = new URLSearchParams({ ...(flags.force === true ? { force: 'true' } : {}), ...(flags.keepKeys === true ? { 'keep-keys': 'true' } : {}) })
-    // A daemon of an earlier version answers nothing.
-    const path = `/peers/${encodeURIComponent(name)}${query.size === 0 ? '' : `?${query}`}`
-    const view = await askDaemon<RemovalView | null | undefined>(context, flags, { method: 'DELETE', path })
-    const { rotates, ended } = view ?? { rotates: false, ended: [] }
+    const query = { force: flags.force, 'keep-keys': flags.keepKeys }
+    const { rotates = false, ended = [] } = await askDaemon(context, flags, controlRoutes.removePeer.request({ argument: name, query }))
     context.out(`${name} is removed`)
     context.err(`${cutOffWarning(name)} That data is set aside when a claim goes on from a copy.`)
     if (rotates) {
@@ -205,9 +203,8 @@ export const peerTrustVerb = defineVerb({
   run: async (context, [name], flags) => {
     const trusted = flags.revoke !== true
     if (!trusted) await checkKeepsAccess(context, flags, name)
-    // A daemon of an earlier version answers nothing.
-    const answer = await askDaemon<{ readonly follows?: true } | null | undefined>(context, flags, { method: 'PUT', path: `/peers/${encodeURIComponent(name)}`, body: { trusted } })
-    if (answer?.follows === true) context.out(`${name} is trusted: it follows, and gets the state and the keys when the cluster needs it to`)
+    const answer = await askDaemon(context, flags, controlRoutes.trustPeer.request({ argument: name, body: { trusted } }))
+    if (answer.follows === true) context.out(`${name} is trusted: it follows, and gets the state and the keys when the cluster needs it to`)
     else if (trusted) context.out(`${name} is trusted: it gets the state and the keys, and may vote`)
     else {
       context.out(`${name} is a guest: its daemon starts again, and deletes state and keys from its disk`)

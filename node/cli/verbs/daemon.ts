@@ -3,6 +3,8 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { daemonOptions } from '../../config/options.ts'
+import type { Requests } from '../../control/handlers.ts'
+import { controlRoutes } from '../../control/routes.ts'
 import { comeFirst } from '../../platform/priority.ts'
 import { controlRequest } from '../control-client.ts'
 import { badArgument, daemonUnreachable } from '../errors.ts'
@@ -15,8 +17,10 @@ import { type CliContext, defineVerb, type FirstStep, type GivenOptions } from '
 
 const memberTimeoutMs = 120_000
 
+type FoundingField = keyof Requests['init']['body']
+
 /** Options that are of the cluster and not of the daemon, and their fields in the request: a daemon that runs already takes them. */
-const foundingFields = { overlay: 'overlay', 'pod-range': 'podRange', 'service-range': 'serviceRange', 'node-ports': 'nodePorts', 'tunnel-range': 'tunnelRange' } as const
+const foundingFields: Record<string, FoundingField> = { overlay: 'overlay', 'pod-range': 'podRange', 'service-range': 'serviceRange', 'node-ports': 'nodePorts', 'tunnel-range': 'tunnelRange' }
 
 /** What to do after the first peer. */
 const afterInit = [
@@ -37,10 +41,11 @@ async function become(context: CliContext, options: GivenOptions, first: Exclude
   if ((await runs()) || (directory === undefined && (await serviceAnswers(socket, runs)))) {
     const founding = first.kind === 'init' ? Object.entries(foundingFields).filter(([flag]) => options[flag] !== undefined) : []
     const given = Object.keys(others).find((flag) => !founding.some(([own]) => own === flag))
-    const body = Object.fromEntries(founding.map(([flag, field]) => [field, options[flag]]))
+    const body: { [Field in FoundingField]?: string | undefined } = {}
+    for (const [flag, field] of founding) body[field] = options[flag]
     if (given !== undefined) throw badArgument.make({ argument: `--${given}`, expected: 'it at the daemon, which runs already (as a service: /etc/default/shoal, then `systemctl restart shoal`)' })
     if (first.kind === 'join') await joinThrough(socket, first.invitation, (why) => context.out(`waiting: ${why}`))
-    else await controlRequest(socket, { method: 'POST', path: '/init', body, timeoutMs: memberTimeoutMs })
+    else await controlRequest(socket, controlRoutes.init.request({ body, timeoutMs: memberTimeoutMs }))
     say()
     return 0
   }
@@ -50,7 +55,7 @@ async function become(context: CliContext, options: GivenOptions, first: Exclude
 /** Whether a daemon listens there. One that is short of processor time is slow to say so; without any the socket refuses at once. */
 async function answers(socket: string): Promise<boolean> {
   try {
-    await controlRequest(socket, { path: '/state', timeoutMs: memberTimeoutMs })
+    await controlRequest(socket, controlRoutes.state.request({ timeoutMs: memberTimeoutMs }))
     return true
   } catch (error) {
     if (daemonUnreachable.is(error)) return false

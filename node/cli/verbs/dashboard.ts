@@ -3,6 +3,7 @@
 // kubeconfig's credential to the API and gets a code instead, which holds for a minute: the session has that user's rights.
 import { ApiError } from '../../client/errors.ts'
 import { httpTransport } from '../../client/http-transport.ts'
+import { controlRoutes, type DashboardToken } from '../../control/routes.ts'
 import { openInBrowser } from '../browser.ts'
 import { badKubeconfig } from '../errors.ts'
 import { transportOptionsOf } from '../kube-client.ts'
@@ -16,20 +17,12 @@ import { type CliContext, defineVerb, type Flags, secondsFlag } from '../verb.ts
 const dashboardFlags = [['--ttl <seconds>', 'how long the session lasts (default 3600)'], ['--server <url>', 'the API\'s address as your browser reaches it (default: that of the kubeconfig, or this peer)'], ['--no-open', 'only print the address'], ...kubeconfigFlags] as const
 type DashboardFlags = Flags<typeof dashboardFlags>
 
-/** What the daemon answers when a token for the dashboard is asked for. */
-export interface DashboardToken {
-  readonly token: string
-  readonly expires: string
-  /** Base address of the asked peer's API. */
-  readonly address: string
-}
-
 /** Longest and default life of a token for the dashboard. */
 export const dashboardLife = { defaultSeconds: 3_600, leastSeconds: 600, mostSeconds: 43_200 } as const
 
 export function askToken(context: CliContext, flags: DashboardFlags): Promise<DashboardToken> {
   const ttlSeconds = secondsFlag(flags, 'ttl', dashboardLife.defaultSeconds, dashboardLife.leastSeconds, dashboardLife.mostSeconds)
-  return askDaemon(context, flags, { method: 'POST', path: '/dashboard-token', body: { ttlSeconds } })
+  return askDaemon(context, flags, controlRoutes.dashboardToken.request({ body: { ttlSeconds } }))
 }
 
 /** Machines of `shoal up` are reached through the relay on loopback; others as they say. */

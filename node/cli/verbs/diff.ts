@@ -1,6 +1,6 @@
 // The verb that says what was changed lately, by whom, and which fields: from the journal of the peer that answers.
-import type { ChangesView } from '../../base/control.ts'
 import { durationMs } from '../../base/durations.ts'
+import { controlRoutes } from '../../control/routes.ts'
 import { diffLines } from '../change-words.ts'
 import { pastTime } from '../past-time.ts'
 import { targetFlags } from '../remote/flags.ts'
@@ -56,12 +56,7 @@ export const diffVerb = defineVerb({
     const what = whatOf(args)
     const asked = what === undefined ? { since: usualSpan, ...flags } : flags
     const body = { ...wishOf(asked, what, Date.now()), ...ownClock(asked), all: flags.all === true }
-    const view = await askDaemon<ChangesView>(context, flags, {
-      method: 'POST',
-      path: '/changes',
-      body,
-      timeoutMs: journalTimeoutMs,
-    })
+    const view = await askDaemon(context, flags, controlRoutes.changes.request({ body, timeoutMs: journalTimeoutMs }))
     for (const line of flags.json === true ? [JSON.stringify(view, null, 2)] : diffLines(view, what !== undefined))
       context.out(line)
     return 0

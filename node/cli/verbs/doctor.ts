@@ -1,6 +1,7 @@
 // The verb that says what is wrong: each cause in a sentence, then who sees whom. Its exit status is 1 when something is broken.
 import type { DoctorReport, PathsReport } from '../../base/control.ts'
 import { natWords, pathWords, roundTripWords } from '../../base/path-words.ts'
+import { controlRoutes } from '../../control/routes.ts'
 import { podNetworkLines } from '../../why/network/check-words.ts'
 import { versionPhrases } from '../../programs/model/findings.ts'
 import { firstLines, pathCounts } from '../machine-words.ts'
@@ -63,7 +64,7 @@ export const doctorVerb = defineVerb({
   flags: [jsonFlag, ['--report [file]', 'write a file for a bug report, without secrets (default: shoal-report-TIME.json)'], ['--verbose', 'all hosts and sites; in a large cluster all findings, and who of those that were asked sees whom'], ...targetFlags],
   examples: ['shoal doctor', 'shoal doctor --report'],
   run: async (context, _args, flags) => {
-    const examine = (): Promise<DoctorReport> => askDaemon(context, flags, { path: '/doctor', timeoutMs: examineTimeoutMs })
+    const examine = (): Promise<DoctorReport> => askDaemon(context, flags, controlRoutes.doctor.request({ timeoutMs: examineTimeoutMs }))
     if (flags.report !== undefined) {
       const { writeReport } = await import('../doctor/report.ts')
       context.out(`wrote ${await writeReport(context, flags, flags.report, examine)}`)

@@ -1,5 +1,6 @@
 // shoal image load: an image archive for all peers.
 import { Readable } from 'node:stream'
+import { controlRoutes } from '../../control/routes.ts'
 import { openImageArchive } from '../machines/image-archive.ts'
 import { lineProgress, type Progress } from '../progress.ts'
 import { targetFlags } from '../remote/flags.ts'
@@ -34,10 +35,8 @@ export const imageLoadVerb = defineVerb({
       const opened = await openImageArchive(archive, () => process.stdin)
       return context.isWatched === true ? told(opened, lineProgress(context.err, () => performance.now())) : opened
     }
-    const { loaded, failed } = await askDaemon<{
-      loaded: readonly { peer: string; images: readonly string[] }[]
-      failed: readonly { peer: string; error: string }[]
-    }>(context, flags, { method: 'POST', path: '/images', ...(archive === '-' ? { stream: await openStream() } : { openStream }), timeoutMs: loadTimeoutMs })
+    const request = controlRoutes.loadImage.request({ ...(archive === '-' ? { stream: await openStream() } : { openStream }), timeoutMs: loadTimeoutMs })
+    const { loaded, failed } = await askDaemon(context, flags, request)
     for (const { peer, images } of loaded) context.out(`${peer}: ${images.join(', ')}`)
     for (const { peer, error } of failed) context.err(`${peer}: not loaded: ${error}`)
     return failed.length === 0 ? 0 : 1

@@ -1,8 +1,8 @@
 // Verbs for scripts that set a machine up: how a running daemon stands, the configuration and first image of a containerd of its
 // own, and the linked program.
+import { controlRoutes } from '../../control/routes.ts'
 import { directIn } from '../../platform/outside/proxy-settings.ts'
 import { dirname, join } from 'node:path'
-import type { DaemonState } from '../../base/control.ts'
 import { machineLife } from '../../platform/process-table.ts'
 import { badArgument } from '../errors.ts'
 import { linkProgram } from '../installing/linking.ts'
@@ -19,7 +19,7 @@ export const stateVerb = defineVerb({
   examples: [],
   hidden: true,
   run: async (context, _args, flags) => {
-    context.out((await askSocket<DaemonState>(context, flags, { path: '/state' })).state)
+    context.out((await askSocket(context, flags, controlRoutes.state.request())).state)
     return 0
   },
 })

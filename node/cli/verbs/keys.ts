@@ -1,6 +1,7 @@
 // The verb that replaces the cluster's keys while everything runs, after a machine that could open them came into other
 // hands.
 import type { InvitationSummary, RotationView } from '../../base/control.ts'
+import { controlRoutes } from '../../control/routes.ts'
 import { confirmed, yesFlag } from '../confirming.ts'
 import { notReady } from '../errors.ts'
 import { writeOwnKubeconfig } from '../machines/own-kubeconfig.ts'
@@ -49,12 +50,8 @@ export async function renewOwn(context: CliContext, flags: TargetFlags, progress
 
 /** Says what ends with the present keys. */
 export async function sayMadeAnew(context: CliContext, flags: TargetFlags): Promise<void> {
-  const invitations = await askDaemon<readonly InvitationSummary[]>(context, flags, { path: '/tokens' })
-  const lines = madeAnew(
-    invitations,
-    await askDaemon<RotationView>(context, flags, { path: '/keys/rotation' }),
-    Date.now(),
-  )
+  const invitations = await askDaemon(context, flags, controlRoutes.invitations.request())
+  const lines = madeAnew(invitations, await askDaemon(context, flags, controlRoutes.rotation.request()), Date.now())
   context.out('The present keys end five minutes after the new ones are there. These have to be made anew:')
   for (const line of lines) context.out(`  ${line}`)
 }
@@ -66,7 +63,7 @@ export const keysRotateVerb = defineVerb({
   flags: [yesFlag, ...targetFlags],
   examples: ['shoal peer remove beta && shoal keys rotate'],
   run: async (context, _args, flags) => {
-    const ask = (): Promise<RotationView> => askDaemon<RotationView>(context, flags, { path: '/keys/rotation' })
+    const ask = (): Promise<RotationView> => askDaemon(context, flags, controlRoutes.rotation.request())
     if (isRemote(context, flags) && (await ask()).keepsKubeconfigs !== true)
       requireOwnMachine(context, flags, 'keys rotate', endsKubeconfigs)
     await sayMadeAnew(context, flags)
@@ -77,7 +74,7 @@ export const keysRotateVerb = defineVerb({
     const now = (): number => performance.now()
     const progress = lineProgress(context.out, now)
     const often = seldom(progress, sayEveryMs, now)
-    await askDaemon(context, flags, { method: 'POST', path: '/keys/rotation' })
+    await askDaemon(context, flags, controlRoutes.rotateKeys.request())
     progress.step('the cluster makes new keys; this goes on without the command, too')
     let isMoving = false
     const end = await poll(

@@ -6,6 +6,7 @@ import { type OverlayKind, overlays } from '../../base/cluster-network.ts'
 import { memberStartsCode, type MoveProgress } from '../../base/control.ts'
 import { secondsOrDurationMs } from '../../base/durations.ts'
 import { messageOf } from '../../base/errors.ts'
+import { controlRoutes } from '../../control/routes.ts'
 import { badArgument, moveStuck, moveUndone, requestRefused } from '../errors.ts'
 import { lineProgress, type Progress } from '../progress.ts'
 import { targetFlags, type TargetFlags } from '../remote/flags.ts'
@@ -32,12 +33,11 @@ async function ask(
   { timeoutMs: _timeoutMs, ...body }: Move,
 ): Promise<MoveProgress> {
   try {
-    return await askDaemon<MoveProgress>({ ...context, isWatched: false }, flags, {
-      method: 'POST',
-      path: '/overlay',
-      body,
-      timeoutMs: 60_000,
-    })
+    return await askDaemon(
+      { ...context, isWatched: false },
+      flags,
+      controlRoutes.switchOverlay.request({ body, timeoutMs: 60_000 }),
+    )
   } catch (error) {
     const isPassing =
       isUnanswered(error) || (requestRefused.is(error) && passingCodes.includes(error.details.code ?? ''))
@@ -96,7 +96,7 @@ export const overlayVerb = defineVerb({
     if (range !== '' && to === 'vxlan')
       throw badArgument.make({ argument: '--tunnel-range', expected: 'it only with wireguard' })
     // A daemon that is not there at all is told at once.
-    await askDaemon(context, flags, { path: '/status' })
+    await askDaemon(context, flags, controlRoutes.status.request())
     const progress = lineProgress(context.out, () => performance.now())
     const move: Move = { to, range, passedOver: [], timeoutMs: seconds * 1_000 }
     const stuck = await takeSteps(context, flags, move, progress)

@@ -1,9 +1,11 @@
 // The verb for a cluster that lost its majority for good: shows what the survivors hold and what may be lost, asks, and has
 // the most advanced of them go on alone. Also how a peer that went on apart gives that up, and how a cluster gets new keys.
 import { existsSync } from 'node:fs'
-import type { ClusterStatus, RecoveryPreview } from '../../base/control.ts'
+import type { RecoveryPreview } from '../../base/control.ts'
+import type { ControlRequest } from '../../control/route.ts'
+import { controlRoutes } from '../../control/routes.ts'
 import { confirmed, yesFlag } from '../confirming.ts'
-import { type ControlRequest, controlRequest } from '../control-client.ts'
+import { controlRequest } from '../control-client.ts'
 import { keysWouldBeLost, notReady, requestRefused } from '../errors.ts'
 import { poll } from '../polling.ts'
 import { targetFlags, type TargetFlags } from '../remote/flags.ts'
@@ -39,7 +41,7 @@ export function describePreview(preview: RecoveryPreview): readonly string[] {
 }
 
 /** Sends a request to one daemon. */
-type Ask = <Answer>(request: ControlRequest) => Promise<Answer>
+type Ask = <Answer>(request: ControlRequest<Answer>) => Promise<Answer>
 
 async function daemonsOf(context: CliContext, flags: TargetFlags): Promise<readonly Ask[]> {
   const access = await findTarget(context, flags)
@@ -52,7 +54,7 @@ async function waitForIncarnation(context: CliContext, flags: TargetFlags, befor
   const found = await poll(async () => {
     for (const ask of await daemonsOf(context, flags)) {
       try {
-        const status = await ask<ClusterStatus>({ path: '/status', timeoutMs: 2_000 })
+        const status = await ask(controlRoutes.status.request({ timeoutMs: 2_000 }))
         if (status.incarnation !== before && status.leader !== '') return { ask, incarnation: status.incarnation }
       } catch (error) {
         // It ends, starts, or has no state yet.
@@ -85,7 +87,7 @@ export const recoverVerb = defineVerb({
     if (flags.newKeys === true) requireOwnMachine(context, flags, 'recover --new-keys', 'New keys end all kubeconfigs, so it needs a surviving peer')
     await findTarget(context, flags)
     if (flags.rejoin === true) {
-      await askDaemon(context, flags, { method: 'POST', path: '/rejoin' })
+      await askDaemon(context, flags, controlRoutes.rejoin.request())
       context.out('this peer takes the newer incarnation; what it held stays beside it on its disk')
       return 0
     }
@@ -95,11 +97,11 @@ export const recoverVerb = defineVerb({
         context.out('Nothing was done.')
         return 1
       }
-      await askDaemon(context, flags, { method: 'POST', path: '/keys', timeoutMs: surveyTimeoutMs })
+      await askDaemon(context, flags, controlRoutes.replaceLostKeys.request({ timeoutMs: surveyTimeoutMs }))
       context.out(newKeys)
       return 0
     }
-    const preview = await askDaemon<RecoveryPreview>(context, flags, { path: '/recovery', timeoutMs: surveyTimeoutMs })
+    const preview = await askDaemon(context, flags, controlRoutes.previewRecovery.request({ timeoutMs: surveyTimeoutMs }))
     if (flags.json === true) {
       context.out(JSON.stringify(preview, null, 2))
       return 0
@@ -114,10 +116,11 @@ export const recoverVerb = defineVerb({
       context.out('Nothing was done.')
       return 1
     }
-    await askDaemon(context, flags, { method: 'POST', path: '/recovery', body: { incarnation: preview.incarnation }, timeoutMs: surveyTimeoutMs })
+    const request = controlRoutes.recover.request({ body: { incarnation: preview.incarnation }, timeoutMs: surveyTimeoutMs })
+    await askDaemon(context, flags, request)
     const { ask, incarnation } = await waitForIncarnation(context, flags, preview.incarnation)
     if (preview.keysLost) {
-      await ask({ method: 'POST', path: '/keys', timeoutMs: surveyTimeoutMs })
+      await ask(controlRoutes.replaceLostKeys.request({ timeoutMs: surveyTimeoutMs }))
       context.out(newKeys)
     }
     context.out(`${preview.chosen} went on alone: incarnation ${incarnation}. Peers that come back fetch its state; remove the lost ones with \`shoal peer remove\`.`)

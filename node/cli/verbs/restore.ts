@@ -6,13 +6,14 @@ import { readBackupHead } from '../../backup/file/reader.ts'
 import type { BackupHead } from '../../backup/file/types.ts'
 import { backupPrefix, isBackupName, newestOf } from '../../backup/places/names.ts'
 import { passphraseHeader, placeHeader, type RestoredVolume, type RestoreReport } from '../../base/control.ts'
+import { controlRoutes } from '../../control/routes.ts'
 import { sourceAt, type Naming, type Source } from '../backup-places.ts'
 import { confirmed } from '../confirming.ts'
 import { badArgument } from '../errors.ts'
 import { askPassphrase, passphraseFlag, passphraseInFile } from '../passphrase.ts'
 import { targetFlags } from '../remote/flags.ts'
 import { requireOwnMachine } from '../target.ts'
-import { type CliContext, defineVerb, flagName, type Flags } from '../verb.ts'
+import { type CliContext, defineVerb, type Flags } from '../verb.ts'
 import { awaitData } from './backups/filling.ts'
 import { migrationNote } from './backups/notes.ts'
 import { askWithPlace, type SharedPlace, withSharedPlace } from './backups/sharing.ts'
@@ -120,25 +121,24 @@ async function restore(
   { passphrase, source, place }: Input,
 ): Promise<number> {
   const isTrial = flags.dryRun === true
-  const headers = {
-    ...(passphrase === undefined ? {} : { [passphraseHeader]: encodeURIComponent(passphrase) }),
-    ...(place === undefined ? {} : { [placeHeader]: String(new URLSearchParams(place.fields)) }),
-  }
+  const headers = { [passphraseHeader]: passphrase, [placeHeader]: place?.fields }
   const ask = async (mayChange: boolean): Promise<RestoreReport> => {
-    const query = new URLSearchParams()
-    for (const name of ['namespace', 'selector'] as const) if (flags[name] !== undefined) query.set(name, flags[name])
-    if (isTrial) query.set('trial', '')
-    if (mayChange) query.set('change', '')
-    for (const name of ['keys', 'withoutSecrets', 'withoutVolumes'] as const)
-      if (flags[name] === true) query.set(flagName(name).slice(2), '')
-    if (source?.isChosen === true) query.set('newest', '')
-    return askWithPlace<RestoreReport>(context, flags, {
-      method: 'POST',
-      path: `/restore?${query}`,
+    const request = controlRoutes.restore.request({
+      query: {
+        namespace: flags.namespace,
+        selector: flags.selector,
+        trial: isTrial,
+        change: mayChange,
+        keys: flags.keys,
+        'without-secrets': flags.withoutSecrets,
+        'without-volumes': flags.withoutVolumes,
+        newest: source?.isChosen,
+      },
       headers,
       ...(source === undefined ? { stream: process.stdin } : { openStream: source.open }),
       timeoutMs: silenceMs,
     })
+    return askWithPlace(context, flags, request)
   }
   const first = await ask(flags.yes === true)
   for (const line of describeRestore(first, isTrial)) context.out(line)

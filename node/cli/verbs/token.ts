@@ -1,7 +1,7 @@
 // The verbs of invitations: make one, list them, take one back.
 import type { PeerRole } from '../../../protocol/base/roles.ts'
 import { timestamp } from '../../base/clock.ts'
-import type { InvitationSummary } from '../../base/control.ts'
+import { controlRoutes } from '../../control/routes.ts'
 import { badArgument } from '../errors.ts'
 import { targetFlags } from '../remote/flags.ts'
 import { askDaemon } from '../target.ts'
@@ -32,7 +32,7 @@ export const tokenCreateVerb = defineVerb({
       return 0
     }
     const body = { uses: integerFlag(flags, 'uses', 1, 1, 1000), ttlSeconds: secondsFlag(flags, 'ttl', 86_400, 1, 31_536_000), role: roleAsked(flags) }
-    const { invitation } = await askDaemon<{ invitation: string }>(context, flags, { method: 'POST', path: '/tokens', body })
+    const { invitation } = await askDaemon(context, flags, controlRoutes.invite.request({ body }))
     context.out(invitation)
     // Beside the invitation, so that scripts read nothing else.
     if (context.isWatched === true) {
@@ -49,7 +49,7 @@ export const tokenListVerb = defineVerb({
   flags: [jsonFlag, ...targetFlags],
   examples: ['shoal token list'],
   run: async (context, _args, flags) => {
-    const all = await askDaemon<readonly InvitationSummary[]>(context, flags, { path: '/tokens' })
+    const all = await askDaemon(context, flags, controlRoutes.invitations.request())
     const tokens = all.flatMap(({ hasExpired, ...one }) => (one.usesLeft === 0 || (hasExpired ?? Date.parse(one.expires) <= Date.now()) ? [] : [one]))
     if (flags.json === true) context.out(JSON.stringify(tokens, null, 2))
     else for (const line of table([['ID', 'EXPIRES', 'USES LEFT', 'ROLE'], ...tokens.map((t) => [t.id, t.expires, String(t.usesLeft), t.role])])) context.out(line)
@@ -66,7 +66,7 @@ export const tokenDeleteVerb = defineVerb({
   run: async (context, [id], flags) => {
     // A whole invitation is a secret, and the path goes into the audit log.
     if (id.length > longestId) throw badArgument.make({ argument: `${id.slice(0, 8)}…`, expected: 'an ID from `shoal token list`' })
-    await askDaemon(context, flags, { method: 'DELETE', path: `/tokens/${encodeURIComponent(id)}` })
+    await askDaemon(context, flags, controlRoutes.deleteInvitation.request({ argument: id }))
     context.out(`invitation ${id} is void`)
     return 0
   },

@@ -1,6 +1,7 @@
 // The verb that takes changes back. It shows what it will do and asks; the daemon does it, and only that: changes that
 // come while the person thinks are not meant.
 import type { UndoView } from '../../base/control.ts'
+import { controlRoutes } from '../../control/routes.ts'
 import { undoLines } from '../change-words.ts'
 import { confirmed, yesFlag } from '../confirming.ts'
 import { stillGoing } from '../errors.ts'
@@ -29,12 +30,14 @@ const actTimeoutMs = 30 * 60_000
 type Wish = ReturnType<typeof wishOf> & { readonly until?: number }
 
 const ask = (context: CliContext, flags: UndoFlags, wish: Wish, isDone: boolean): Promise<UndoView> =>
-  askDaemon<UndoView>(context, flags, {
-    method: 'POST',
-    path: '/undo',
-    body: { ...wish, ...ownClock(flags), force: flags.force === true, do: isDone },
-    timeoutMs: isDone ? actTimeoutMs : journalTimeoutMs,
-  })
+  askDaemon(
+    context,
+    flags,
+    controlRoutes.undo.request({
+      body: { ...wish, ...ownClock(flags), force: flags.force === true, do: isDone },
+      timeoutMs: isDone ? actTimeoutMs : journalTimeoutMs,
+    }),
+  )
 
 /** The plan, once nothing of it is still being deleted. */
 async function settledPlan(context: CliContext, flags: UndoFlags, wish: Wish): Promise<UndoView> {

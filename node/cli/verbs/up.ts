@@ -6,6 +6,7 @@ import { createServer } from 'node:net'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import type { OverlayKind } from '../../base/cluster-network.ts'
+import { controlRoutes } from '../../control/routes.ts'
 import { isIpv6On } from '../../platform/ipv6.ts'
 import { runCommand } from '../../platform/processes.ts'
 import { addressPools } from '../../client/resource-types.ts'
@@ -208,7 +209,7 @@ async function startRelay(config: YardConfig): Promise<void> {
 async function readyNodes(machines: readonly MachineLayout[]): Promise<readonly string[] | undefined> {
   for (const machine of machines) {
     try {
-      return (await controlRequest<{ ready: readonly string[] }>(machine.socket, { path: '/ready-nodes', timeoutMs: 2_000 })).ready
+      return (await controlRequest(machine.socket, controlRoutes.readyNodes.request({ timeoutMs: 2_000 }))).ready
     } catch {
       // This one does not answer yet; the next may.
     }

@@ -7,6 +7,7 @@ import { dirname, join } from 'node:path'
 import type { OtherProcessor, UpgradeStatus } from '../../base/control.ts'
 import { messageOf } from '../../base/errors.ts'
 import { fewMachines, namesByText, someOf } from '../../base/many.ts'
+import { controlRoutes, type StartedUpgrade } from '../../control/routes.ts'
 import { makeArchive } from '../adding/archive.ts'
 import { badArgument, requestRefused, upgradeWentBack } from '../errors.ts'
 import { firstLines } from '../machine-words.ts'
@@ -30,28 +31,27 @@ const countEveryMs = 10_000
 type Standings = UpgradeStatus['machines']
 
 const statusNow = async (context: CliContext, flags: TargetFlags): Promise<UpgradeStatus | undefined> =>
-  (await askDaemon<{ readonly upgrade?: UpgradeStatus }>(context, flags, { path: '/upgrade' })).upgrade
-
-interface Sent {
-  readonly version: string
-  /** How many get it. */
-  readonly machines: number
-  /** Peers of older builds do not say it. */
-  readonly otherProcessors?: readonly OtherProcessor[]
-}
+  (await askDaemon(context, flags, controlRoutes.upgradeStatus.request())).upgrade
 
 /** Gives the peers a package. */
-const sendFile = (context: CliContext, flags: TargetFlags, archive: string): Promise<Sent> =>
-  askDaemon(context, flags, {
-    method: 'POST',
-    path: '/upgrade',
-    openStream: () => Promise.resolve(createReadStream(archive)),
-    sizeBytes: statSync(archive).size,
-    timeoutMs: sendTimeoutMs,
-  })
+const sendFile = (context: CliContext, flags: TargetFlags, archive: string): Promise<StartedUpgrade> =>
+  askDaemon(
+    context,
+    flags,
+    controlRoutes.upgrade.request({
+      openStream: () => Promise.resolve(createReadStream(archive)),
+      sizeBytes: statSync(archive).size,
+      timeoutMs: sendTimeoutMs,
+    }),
+  )
 
 /** Gives the peers a package of this copy. */
-async function sendCopy(context: CliContext, flags: TargetFlags, processor: string, progress: Progress): Promise<Sent> {
+async function sendCopy(
+  context: CliContext,
+  flags: TargetFlags,
+  processor: string,
+  progress: Progress,
+): Promise<StartedUpgrade> {
   const work = mkdtempSync(join(tmpdir(), 'shoal-upgrade-'))
   try {
     const archive = await makeArchive({
@@ -88,7 +88,8 @@ export function defaultProcessor(own: string, ofCluster: readonly string[] = [])
 async function nameClosedRoutes(context: CliContext, flags: TargetFlags): Promise<void> {
   try {
     const cluster =
-      (await findTarget(context, flags)) ?? String(await askDaemon(context, flags, { path: '/kubeconfig' }))
+      (await findTarget(context, flags)) ??
+      (await askDaemon(context, flags, controlRoutes.kubeconfig.request({ query: {} })))
     const lines = await closedRoutesAt(cluster)
     if (lines.length > 0) context.out(['These routes answer 503 in this version:', ...lines].join('\n'))
   } catch (error) {
@@ -205,12 +206,10 @@ export const upgradeVerb = defineVerb({
         expected: 'a release archive for Linux, or a package that `shoal bundle` wrote',
       })
     const progress = lineProgress(context.out, () => performance.now())
-    if (flags.abort === true) await askDaemon(context, flags, { method: 'POST', path: '/upgrade/abort' })
+    if (flags.abort === true) await askDaemon(context, flags, controlRoutes.abortUpgrade.request())
     else {
       // Before a package is made for nothing.
-      const { processors } = await askDaemon<{ readonly processors?: readonly string[] }>(context, flags, {
-        path: '/upgrade/may',
-      })
+      const { processors } = await askDaemon(context, flags, controlRoutes.checkUpgrade.request())
       const processor = namedProcessor(flags.arch, file) ?? defaultProcessor(process.arch, processors)
       await nameClosedRoutes(context, flags)
       const { version, machines, otherProcessors } =

@@ -1,10 +1,10 @@
 // The verbs that save what is in the volume of a claim, and bring it back, at the same places as `shoal backup`. The
 // bytes come from the one peer that has the volume, and are an ordinary archive (tar, gzip).
-import type { Readable } from 'node:stream'
 import { notAVolumeArchive } from '../../backup/errors.ts'
 import type { Kept } from '../../backup/places/types.ts'
 import { isArchiveName, newestArchive, volumeFileName, volumePrefix } from '../../backup/places/volume-names.ts'
 import { timestamp } from '../../base/clock.ts'
+import { controlRoutes } from '../../control/routes.ts'
 import { shortDuration } from '../../objects/times.ts'
 import { saveAt, saveToStdout, sourceAt } from '../backup-places.ts'
 import { confirmed, yesFlag } from '../confirming.ts'
@@ -22,12 +22,6 @@ const silenceMs = 600_000
 /** A volume that is set aside has no claim, and goes by its own name. */
 const isVolumeName = (text: string): boolean => /^pvc-[a-z0-9-]+$/.test(text)
 
-const pathOf = (claim: string, mayBeVolume = false): string => {
-  if (!/^[^/]+\/[^/]+$/.test(claim) && !(mayBeVolume && isVolumeName(claim)))
-    throw badArgument.make({ argument: claim, expected: '<namespace>/<claim>' })
-  return `/volumes/content?claim=${encodeURIComponent(claim)}`
-}
-
 export const volumeBackupVerb = defineVerb({
   usage: 'volume backup <claim> [target]',
   summary:
@@ -40,11 +34,12 @@ export const volumeBackupVerb = defineVerb({
   run: async (context, [claim, target = '.'], flags) => {
     if (target === '-' && process.stdout.isTTY)
       throw badArgument.make({ argument: '-', expected: 'a pipe or a file behind it, not a terminal' })
-    const content = await askDaemon<Readable>(context, flags, {
-      path: pathOf(claim, true),
-      takesStream: true,
-      timeoutMs: silenceMs,
-    })
+    if (!isVolumeName(claim)) checkClaim(claim)
+    const content = await askDaemon(
+      context,
+      flags,
+      controlRoutes.readVolume.request({ query: { claim }, timeoutMs: silenceMs }),
+    )
     if (target === '-') await saveToStdout(content)
     else context.out(`${claim} is in ${await saveAt(context, target, volumeFileName(claim, Date.now()), content)}`)
     return 0
@@ -59,7 +54,7 @@ export const volumeRestoreVerb = defineVerb({
   flags: [yesFlag, ...targetFlags],
   examples: ['shoal volume restore default/data-counter-1 /mnt/nas/backups'],
   run: async (context, [claim, given], flags) => {
-    const path = pathOf(claim)
+    checkClaim(claim)
     const choose = (files: readonly Kept[]): string => {
       const newest = newestArchive(
         claim,
@@ -80,16 +75,16 @@ export const volumeRestoreVerb = defineVerb({
       return 1
     }
     // Older nodes keep nothing.
-    const answer = await askDaemon<{ readonly keptMs?: number } | undefined>(context, flags, {
-      method: 'POST',
-      path,
+    const request = controlRoutes.writeVolume.request({
+      query: { claim },
       ...(openStream === undefined
         ? { stream: await gzipIfPlain(process.stdin) }
         : { openStream: () => openStream().then(gzipIfPlain) }),
       timeoutMs: silenceMs,
     })
+    const answer = await askDaemon(context, flags, request)
     context.out(`${claim} has what was saved. Start its Pods again.`)
-    if (answer?.keptMs !== undefined)
+    if (answer.keptMs !== undefined)
       context.out(`Any previous data is kept for up to ${shortDuration(answer.keptMs)}: shoal volume revert ${claim}`)
     context.err(migrationNote)
     return 0
@@ -106,11 +101,11 @@ export const volumeRevertVerb = defineVerb({
     checkClaim(claim)
     const steps = flags.steps ?? '1'
     if (!/^[1-9]\d*$/.test(steps)) throw badArgument.make({ argument: `--steps ${steps}`, expected: 'a number from 1' })
-    const { replacedMs } = await askDaemon<{ readonly replacedMs: number }>(context, flags, {
-      method: 'POST',
-      path: `/volumes/revert?claim=${encodeURIComponent(claim)}&steps=${steps}`,
-      timeoutMs: silenceMs,
-    })
+    const { replacedMs } = await askDaemon(
+      context,
+      flags,
+      controlRoutes.revertVolume.request({ query: { claim, steps: Number(steps) }, timeoutMs: silenceMs }),
+    )
     context.out(`${claim} has the data that was replaced at ${timestamp(replacedMs)}. Start its Pods again.`)
     context.out(`To undo this: shoal volume revert ${claim}`)
     return 0

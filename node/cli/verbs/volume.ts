@@ -1,7 +1,8 @@
 // The verbs about volumes: which claims have their data where, and giving up a volume whose peer is gone for good, so that the
 // claim is made anew, empty, elsewhere. It shows what is lost and asks; the cluster's controllers do it.
+import { controlRoutes } from '../../control/routes.ts'
 import { cutOffWarning } from '../../objects/volumes/fencing.ts'
-import type { ListedVolume, SetAsideSummary } from '../../copies/api.ts'
+import type { ListedVolume } from '../../copies/api.ts'
 import { confirmed, yesFlag } from '../confirming.ts'
 import { requestRefused } from '../errors.ts'
 import { pollUntil } from '../polling.ts'
@@ -42,7 +43,7 @@ export function describeLoss(volume: ListedVolume): readonly string[] {
 
 /** A daemon of an earlier version sets nothing aside. */
 const listOf = (context: CliContext, flags: TargetFlags) =>
-  askDaemon<{ readonly volumes: readonly ListedVolume[]; readonly setAside?: readonly SetAsideSummary[] }>(context, flags, { path: '/volumes' })
+  askDaemon(context, flags, controlRoutes.volumes.request())
 
 const volumesOf = async (context: CliContext, flags: TargetFlags): Promise<readonly ListedVolume[]> => (await listOf(context, flags)).volumes
 
@@ -84,7 +85,8 @@ export const volumeAbandonVerb = defineVerb({
         return 1
       }
     }
-    await askDaemon(context, flags, { method: 'POST', path: '/volumes/abandon', body: { claim, force: flags.force === true } })
+    const request = controlRoutes.abandonVolume.request({ body: { claim, force: flags.force === true } })
+    await askDaemon(context, flags, request)
     if (volume === undefined) throw requestRefused.make({ message: `the claim ${claim} was made a moment ago` })
     context.out((await remade(context, flags, volume))
       ? `${claim} is made anew and gets an empty volume where its Pod goes.`

@@ -1,7 +1,7 @@
 // The steps with which `shoal leave` drains a node before it is removed. Each step starts from the API objects, so any
 // full peer can take the next one, and a drain that stops halfway leaves every service running.
 import type { Clock } from '../../base/clock.ts'
-import { type DrainReport, type DrainWait, fieldOf } from '../../base/control.ts'
+import type { DrainReport, DrainWait } from '../../base/control.ts'
 import type { Client } from '../../client/client.ts'
 import { ApiError, ifNotFound, isConflict, isNotFound } from '../../client/errors.ts'
 import { evictPod } from '../../client/eviction.ts'
@@ -9,8 +9,9 @@ import { keyOf } from '../../client/object-cache.ts'
 import { nodes, podDisruptionBudgets, pods } from '../../client/resource-types.ts'
 import type { Node, Pod } from '../../objects/generated/core-v1.ts'
 import { awaitsSuccessor, isLeavingNode, leavingAnnotation } from '../../objects/pods/shutdown.ts'
-import { parseObject, strings } from '../../peer/records.ts'
+import { parseObject } from '../../peer/records.ts'
 import { publishedTtlMs } from '../../public-dns/model/status.ts'
+import type { DrainRequest } from '../routes.ts'
 import { movableAt } from '../volumes/moving-off.ts'
 import { claimsAt } from '../volumes/volume-routes.ts'
 import { dnsRemovalMs, startingMs } from './limits.ts'
@@ -105,10 +106,15 @@ async function cancel(client: Client, node: Node, view: DrainView): Promise<Drai
   return {}
 }
 
-/** Takes one step for the node of this name. `request` is a DrainRequest that has not been validated. */
-export async function drainStep(client: Client, clock: Clock, name: string, request: unknown): Promise<DrainReport> {
-  const step = fieldOf(request, 'step')
-  const view = await readView(client, name, strings(fieldOf(request, 'serving')), clock.wallMs())
+/** Takes one step for the node of this name. */
+export async function drainStep(
+  client: Client,
+  clock: Clock,
+  name: string,
+  request: DrainRequest,
+): Promise<DrainReport> {
+  const { step, serving = [] } = request
+  const view = await readView(client, name, serving, clock.wallMs())
   const node = view.nodes.find(({ metadata }) => metadata.name === name)
   if (node === undefined) return {}
   if (step === 'cancel') return cancel(client, node, view)

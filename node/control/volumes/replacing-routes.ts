@@ -2,7 +2,6 @@
 // dashboard and kubectl do; the controllers do the rest, so that it goes on whoever dies meanwhile.
 import { copiesLevel } from '../../../protocol/base/levels.ts'
 import type { Clock } from '../../base/clock.ts'
-import { fieldOf } from '../../base/control.ts'
 import type { Client } from '../../client/client.ts'
 import { ifNotFound } from '../../client/errors.ts'
 import { keyOf } from '../../client/object-cache.ts'
@@ -17,13 +16,13 @@ import { isPodTerminal } from '../../objects/pods/lifecycle.ts'
 import { controllerOf } from '../../objects/pods/owners.ts'
 import { claimKeysOf, lastingClaimKeysOf } from '../../objects/volumes/claims.ts'
 import { isOwnVolume } from '../../objects/volumes/classes.ts'
-import { type ClaimReport, discarding, type MovesReport, notAsking, requestOf, requestPatch } from '../../copies/api.ts'
+import { type ClaimReport, discarding, notAsking, requestOf, requestPatch } from '../../copies/api.ts'
 import { homeOf, isBound } from '../../objects/volumes/matching.ts'
 import { isSetAside } from '../../objects/volumes/set-aside.ts'
 import type { Peer } from '../../peer/peer.ts'
-import { strings } from '../../peer/records.ts'
 import { agreedLevel } from '../../peer/writes/feature-levels.ts'
 import type { ControlRoutes } from '../control-server.ts'
+import { handling, type Requests } from '../handlers.ts'
 import { peerState } from './volume-routes.ts'
 import { noOwnVolume, noSuchClaim } from '../errors.ts'
 import { noSuchPlace, notSetAside, volumeChanged, volumesNeedUpgrade } from './errors.ts'
@@ -92,22 +91,21 @@ async function check(parts: ReplacingParts, claims: readonly string[], peer?: st
 }
 
 /** Returns and throws what `check` does. Also throws noSuchClaim, noSuchPlace, volumeChanged or volumesNeedUpgrade. */
-async function ask(parts: ReplacingParts, body: unknown): Promise<readonly string[]> {
+async function ask(parts: ReplacingParts, body: Requests['replaceVolume']['body']): Promise<readonly string[]> {
   const { client, store } = parts
-  const field = textsOf(body)
   if (agreedLevel(store) < copiesLevel) throw volumesNeedUpgrade.make({})
-  const claim = await claimOf(client, field('claim'))
-  if (claim.spec?.volumeName !== field('volume')) throw volumeChanged.make({ claim: keyOf(claim) })
-  const peer = field('peer') || undefined
+  const claim = await claimOf(client, body.claim)
+  if (claim.spec?.volumeName !== body.volume) throw volumeChanged.make({ claim: keyOf(claim) })
+  const peer = body.peer || undefined
   const peers = (await client.resource(nodeType).list()).items.map(({ metadata }) => metadata.name ?? '')
   if (peer !== undefined && !peers.includes(peer)) throw noSuchPlace.make({ peer, peers })
   // Whoever runs a command again, after it was interrupted, wants to see it go on.
   const open = requestOf(claim)
-  if (open?.source === field('source') && open.peer === peer && open.because === undefined) return []
-  const notes = await check(parts, strings(fieldOf(body, 'check')), peer)
+  if (open?.source === body.source && open.peer === peer && open.because === undefined) return []
+  const notes = await check(parts, body.check, peer)
   await client
     .resource(claimType)
-    .patch(claim.metadata.name ?? '', claim.metadata.namespace, requestPatch(claim, field('source'), peer))
+    .patch(claim.metadata.name ?? '', claim.metadata.namespace, requestPatch(claim, body.source, peer))
   return notes
 }
 
@@ -137,29 +135,22 @@ async function discard(client: Client, name: string): Promise<void> {
   await volumes.delete(name, undefined, { uid })
 }
 
-const textsOf =
-  (body: unknown) =>
-  (name: string): string => {
-    const value = fieldOf(body, name)
-    return typeof value === 'string' ? value : ''
-  }
-
 /** Routes of `shoal volume recover`, `move` and their like. */
 export function replacingRoutes(parts: ReplacingParts): ControlRoutes {
-  return {
-    'GET /volumes/claim': ({ query }) => reportOf(parts, query.get('claim') ?? ''),
-    'POST /volumes/replace': async ({ body }) => ({ notes: await ask(parts, await body()) }),
-    'POST /volumes/cancel': async ({ body }) => ({
-      isCancelled: await cancel(parts.client, textsOf(await body())('claim')),
+  return handling({
+    claim: ({ query }) => reportOf(parts, query.claim),
+    replaceVolume: async ({ body }) => ({ notes: await ask(parts, body) }),
+    cancelReplacement: async ({ body }) => ({
+      isCancelled: await cancel(parts.client, body.claim),
     }),
-    'POST /volumes/discard': async ({ body }) => discard(parts.client, textsOf(await body())('volume')),
-    'POST /volumes/move-off': async ({ body }) => {
-      const begins = fieldOf(await body(), 'begins') === true
+    discardVolume: async ({ body }) => discard(parts.client, body.volume),
+    moveVolumesOff: async ({ body }) => {
+      const { begins } = body
       // A peer that was removed can ask nobody.
-      if (parts.peer.removed()) return { moving: [], failed: [] } satisfies MovesReport
+      if (parts.peer.removed()) return { moving: [], failed: [] }
       const claims = begins ? await movableAt(parts.client, parts.name) : []
       const notes = await check(parts, claims.filter((claim) => requestOf(claim) === undefined).map(keyOf))
       return { ...(await moveOff(parts, parts.name, begins)), notes }
     },
-  }
+  })
 }

@@ -18,6 +18,7 @@ import { homeOf, isBound } from '../../objects/volumes/matching.ts'
 import { isSetAside } from '../../objects/volumes/set-aside.ts'
 import { noOwnVolume, noSuchClaim, volumeInUse } from '../errors.ts'
 import { otherPeerFailed } from '../../kubelet/remote/errors.ts'
+import { handling } from '../handlers.ts'
 import { volumeSendTimeoutMs } from '../limits.ts'
 import { callKubelet, readKubelet } from '../../kubelet/remote/other-kubelets.ts'
 import type { ControlRoutes } from '../control-server.ts'
@@ -67,11 +68,11 @@ function checkSettled(claim: string, before: PersistentVolume, now: PersistentVo
 }
 
 /** Has the volume's kubelet change its content, and returns the kubelet's answer. */
-async function changeContent(
+async function changeContent<Answer>(
   parts: VolumeContentParts,
   claim: string,
   request: (query: string) => { readonly path: string; readonly stream?: Readable },
-): Promise<unknown> {
+): Promise<Answer> {
   const { peer, at, volume, query } = await placeOf(parts, claim)
   const users = (await parts.client.resource(podType).list({ namespace: claim.split('/')[0] ?? '' })).items.filter(
     (pod) => !isPodTerminal(pod) && pod.spec?.nodeName !== undefined && claimKeysOf(pod).includes(claim),
@@ -85,16 +86,16 @@ async function changeContent(
 
 /** Routes of `shoal volume backup`, `restore` and `revert`. */
 export function volumeContentRoutes(parts: VolumeContentParts): ControlRoutes {
-  return {
-    'GET /volumes/content': async ({ query }) => {
-      const { peer, at, query: named } = await placeOf(parts, query.get('claim') ?? '')
+  return handling({
+    readVolume: async ({ query }) => {
+      const { peer, at, query: named } = await placeOf(parts, query.claim)
       return readKubelet(peer, at, { method: 'GET', path: `/shoal/volume?${named}`, timeoutMs: volumeSendTimeoutMs })
     },
-    'POST /volumes/content': ({ query, stream }) =>
-      changeContent(parts, query.get('claim') ?? '', (named) => ({ path: `/shoal/volume?${named}`, stream })),
-    'POST /volumes/revert': ({ query }) =>
-      changeContent(parts, query.get('claim') ?? '', (named) => ({
-        path: `/shoal/volume-revert?${named}&steps=${Number(query.get('steps') ?? 1)}`,
+    writeVolume: ({ query, stream }) =>
+      changeContent(parts, query.claim, (named) => ({ path: `/shoal/volume?${named}`, stream })),
+    revertVolume: ({ query }) =>
+      changeContent(parts, query.claim, (named) => ({
+        path: `/shoal/volume-revert?${named}&steps=${query.steps}`,
       })),
-  }
+  })
 }

@@ -18,7 +18,7 @@ import { volumeStatusOf } from '../../why/volumes/overview.ts'
 import { isSetAside } from '../../objects/volumes/set-aside.ts'
 import { noLocalVolume, noSuchClaim, volumePeerLives } from '../errors.ts'
 import { type ControlRoutes } from '../control-server.ts'
-import { fieldOf } from '../../base/control.ts'
+import { handling } from '../handlers.ts'
 
 export interface VolumeParts {
   readonly client: Client
@@ -101,11 +101,8 @@ async function abandon({ client, clock }: VolumeParts, key: string, isForced: bo
 
 /** Routes about volumes. */
 export function volumeRoutes(parts: VolumeParts): ControlRoutes {
-  return {
-    'GET /volumes': () => summaries(parts),
-    'POST /volumes/abandon': async ({ body }) => {
-      const asked = await body()
-      await abandon(parts, String(fieldOf(asked, 'claim') ?? ''), fieldOf(asked, 'force') === true)
-    },
-  }
+  return handling({
+    volumes: () => summaries(parts),
+    abandonVolume: async ({ body }) => abandon(parts, body.claim, body.force),
+  })
 }

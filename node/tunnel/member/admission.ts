@@ -14,7 +14,7 @@ import { askDevice, checkDevice } from '../device.ts'
 import { tunnelInUse, tunnelPortTaken } from '../errors.ts'
 import { pathsPort } from '../limits.ts'
 import type { MemberSettings } from './settings.ts'
-import { unheeded, withGiven } from './network-options.ts'
+import { type GivenNetwork, unheeded, withGiven } from './network-options.ts'
 
 async function isUdpPortFree(port: number): Promise<boolean> {
   const socket = createSocket('udp4')
@@ -63,8 +63,8 @@ async function checkMachine(
  * The network of a cluster that this machine founds; `body` is that of the request for it. Throws what `chooseNetwork`
  * and `checkMachine` throw.
  */
-export async function newNetwork(settings: MemberSettings, body: unknown): Promise<ClusterNetwork> {
-  const network = chooseNetwork(withGiven(settings, body))
+export async function newNetwork(settings: MemberSettings, given?: GivenNetwork): Promise<ClusterNetwork> {
+  const network = chooseNetwork(withGiven(settings, given))
   await checkMachine(network, settings, 'init')
   return network
 }

@@ -1,18 +1,17 @@
 // The options of a cluster's network, as a daemon meets them: from its own settings, from the command that founds, and
 // beside a cluster that has its network already. Pure.
 import type { ClusterNetwork } from '../../base/cluster-network.ts'
-import { fieldOf } from '../../base/control.ts'
 import type { NetworkOptions } from '../../objects/cluster-ranges.ts'
 import { networkOptions } from '../options.ts'
 
 const keys = ['overlay', 'podRange', 'serviceRange', 'nodePorts', 'tunnelRange'] as const
 
-/** The daemon's own options, but for those that the body of a request names. */
-export function withGiven(own: NetworkOptions, body: unknown): NetworkOptions {
-  const text = (key: (typeof keys)[number]): string => {
-    const given = fieldOf(body, key)
-    return typeof given === 'string' ? given : own[key]
-  }
+/** The options that `shoal init` was given. */
+export type GivenNetwork = { readonly [Key in (typeof keys)[number]]: string | undefined }
+
+/** The daemon's own options, but for those that were given. */
+export function withGiven(own: NetworkOptions, given: GivenNetwork | undefined): NetworkOptions {
+  const text = (key: keyof GivenNetwork): string => given?.[key] ?? own[key]
   return {
     overlay: text('overlay'),
     podRange: text('podRange'),

@@ -1,5 +1,6 @@
 // A guest that leaves: what it asks of full peers, on a real peer of a cluster of one and the fake API.
 import { deepEqual, equal, rejects } from 'node:assert/strict'
+import type { DrainRequest } from '../../../node/control/routes.ts'
 import type { PeerId } from '../../../protocol/base/ids.ts'
 import { createClient } from '../../../node/client/client.ts'
 import { nodes, pods } from '../../../node/client/resource-types.ts'
@@ -137,7 +138,7 @@ describe('guests / guest leaving', () => {
     deepEqual(names(), ['ant'])
   })
   it('has a full peer drain it, and does not take the answer of an older one for a complete drain', async () => {
-    const asking = (reply: (frame: Uint8Array) => Promise<Uint8Array | undefined>, step: string) =>
+    const asking = (reply: (frame: Uint8Array) => Promise<Uint8Array | undefined>, step: DrainRequest['step']) =>
       drainGuest(
         { askFullPeer: async (frame) => ({ frame: (await reply(frame)) ?? Buffer.from('unknown') }) },
         { step },

@@ -2,6 +2,7 @@
 // command, unless it serves the backup's folder to them.
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { FillingVolume } from '../../../base/control.ts'
+import { controlRoutes } from '../../../control/routes.ts'
 import type { TargetFlags } from '../../remote/flags.ts'
 import { askDaemon } from '../../target.ts'
 import type { CliContext } from '../../verb.ts'
@@ -36,7 +37,7 @@ export async function awaitData(
   const advice = needsCommand ? 'Leave this command running.' : 'It goes on if you end this command.'
   if (awaited.size > 0) context.out(`The volumes are being filled, and their Pods wait for that. ${advice}`)
   while (awaited.size > 0) {
-    const filling = await askDaemon<readonly FillingVolume[]>(context, flags, { path: '/restore/volumes' })
+    const filling = await askDaemon(context, flags, controlRoutes.fillingVolumes.request())
     for (const claim of awaited) {
       const volume = filling.find((one) => one.claim === claim)
       // A failure may be that of an earlier run, which was interrupted.

@@ -1,6 +1,5 @@
 // Lets the peers use the folder or bucket that a command names. They read and write the data of volumes themselves, so
 // a command that runs outside the cluster serves its folder to them for as long as it runs.
-import type { IncomingMessage } from 'node:http'
 import { hostname } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -10,8 +9,9 @@ import { FolderPlace } from '../../../backup/places/folder.ts'
 import { marksAt, repositoriesFolder } from '../../../backup/places/marks.ts'
 import { clientScheme, isBucket } from '../../../backup/places/place.ts'
 import { messageOf } from '../../../base/errors.ts'
+import type { ControlRequest } from '../../../control/route.ts'
+import { controlRoutes } from '../../../control/routes.ts'
 import { isFolder, placeFields } from '../../backup-places.ts'
-import type { ControlRequest } from '../../control-client.ts'
 import { requestRefused } from '../../errors.ts'
 import type { TargetFlags } from '../../remote/flags.ts'
 import { askDaemon, findTarget } from '../../target.ts'
@@ -55,11 +55,11 @@ async function rulesFor(folder: FolderPlace, { isWritable, cluster }: Sharing): 
 export async function askWithPlace<Answer>(
   context: CliContext,
   flags: TargetFlags,
-  request: ControlRequest,
+  request: ControlRequest<Answer>,
 ): Promise<Answer> {
   for (let attempt = 1; ; attempt++) {
     try {
-      return await askDaemon<Answer>(context, flags, request)
+      return await askDaemon(context, flags, request)
     } catch (error) {
       const isOtherPeer = requestRefused.is(error) && error.details.code === folderNotConnected.spec.code
       if (!isOtherPeer || attempt === mostAttempts) throw error
@@ -83,12 +83,8 @@ export async function withSharedPlace<T>(
   const to = `${clientScheme}${hostname()}${name}`
   const folder = new FolderPlace(name)
   const server = new FolderServer(folder, await rulesFor(folder, sharing), () => performance.now())
-  const requests = await askDaemon<IncomingMessage>(context, flags, {
-    method: 'POST',
-    path: `/backup/folder?address=${encodeURIComponent(to)}`,
-    stream: server.replies,
-    takesStream: true,
-  })
+  const request = controlRoutes.connectFolder.request({ query: { address: to }, stream: server.replies })
+  const requests = await askDaemon(context, flags, request)
   // The peer may have nothing to ask for a long time.
   requests.setTimeout(0)
   let isNeeded = true

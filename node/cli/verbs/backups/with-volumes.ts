@@ -2,7 +2,8 @@
 // saves the file too.
 import { isBackupName } from '../../../backup/places/names.ts'
 import { isBucket } from '../../../backup/places/place.ts'
-import type { ClusterStatus, SavedReport } from '../../../base/control.ts'
+import type { SavedReport } from '../../../base/control.ts'
+import { controlRoutes } from '../../../control/routes.ts'
 import { isFolder } from '../../backup-places.ts'
 import { badArgument } from '../../errors.ts'
 import type { TargetFlags } from '../../remote/flags.ts'
@@ -60,16 +61,11 @@ export async function backUpWithVolumes(
   target: string,
   sealing: { readonly passphrase: string | undefined; readonly keys: boolean },
 ): Promise<number> {
-  const cluster = async (): Promise<string> =>
-    (await askDaemon<ClusterStatus>(context, flags, { path: '/status' })).cluster
+  const cluster = async (): Promise<string> => (await askDaemon(context, flags, controlRoutes.status.request())).cluster
   return withSharedPlace(context, flags, { address: target, isWritable: true, cluster }, async ({ fields, name }) => {
     const body = { fields, ...sealing }
-    const report = await askWithPlace<SavedReport>(context, flags, {
-      method: 'POST',
-      path: '/backup/volumes',
-      body,
-      timeoutMs: silenceMs,
-    })
+    const request = controlRoutes.backupWithVolumes.request({ body, timeoutMs: silenceMs })
+    const report = await askWithPlace(context, flags, request)
     for (const line of describeWithVolumes(report, name)) context.out(line)
     if (report.imageLacks === undefined)
       context.err('This cluster runs an older Shoal, which saves no built or loaded images; see `shoal upgrade`.')

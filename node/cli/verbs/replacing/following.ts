@@ -1,6 +1,7 @@
 // How the command follows volumes that come back or move: it says each step once, until all have ended. The controllers
 // go on without it.
 import { keyOf } from '../../../client/object-cache.ts'
+import { controlRoutes, type MoveNotes } from '../../../control/routes.ts'
 import {
   assignmentOf,
   type ClaimReport,
@@ -11,6 +12,7 @@ import {
   progressOf,
   requestOf,
 } from '../../../copies/api.ts'
+import { unknownRouteCode } from '../../control-client.ts'
 import { badArgument, requestRefused } from '../../errors.ts'
 import { poll, pollUntil } from '../../polling.ts'
 import { lineProgress } from '../../progress.ts'
@@ -34,11 +36,6 @@ const briefly = { everyMs: 400, timeoutMs: 60_000 }
 /** Before a move begins, the target node pulls the images of its Pods. */
 const checkTimeoutMs = 3_600_000
 
-/** What the daemon says of that check. An older one makes none. */
-interface Checked {
-  readonly notes?: readonly string[]
-}
-
 /** Throws badArgument unless this is written as a claim is. */
 export function checkClaim(claim: string): void {
   if (!/^[^/]+\/[^/]+$/.test(claim)) throw badArgument.make({ argument: claim, expected: '<namespace>/<claim>' })
@@ -47,7 +44,7 @@ export function checkClaim(claim: string): void {
 /** What the cluster knows of a claim. */
 export async function reportOf(context: CliContext, flags: TargetFlags, claim: string): Promise<ClaimReport> {
   checkClaim(claim)
-  return askDaemon<ClaimReport>(context, flags, { path: `/volumes/claim?claim=${encodeURIComponent(claim)}` })
+  return askDaemon(context, flags, controlRoutes.claim.request({ query: { claim } }))
 }
 
 /** Says the lines that were not among the last ones. */
@@ -78,14 +75,10 @@ export async function replaceVolumes(
     const { claim, volume } = report
     // All are checked with the first, since the claims of a Pod must begin together.
     const check = index === 0 ? moving : []
-    const body = { claim: keyOf(claim), volume: volume.metadata.name, source, peer: flags.to, check }
-    const answer = await askDaemon<Checked | undefined>(context, flags, {
-      method: 'POST',
-      path: '/volumes/replace',
-      body,
-      timeoutMs: checkTimeoutMs,
-    })
-    say(answer?.notes ?? [])
+    const body = { claim: keyOf(claim), volume: volume.metadata.name ?? '', source, peer: flags.to, check }
+    const request = controlRoutes.replaceVolume.request({ body, timeoutMs: checkTimeoutMs })
+    const answer = await askDaemon(context, flags, request)
+    say(answer.notes ?? [])
   }
   const look = async ({ report: before }: Wish) => {
     const { claim } = await reportOf(context, flags, keyOf(before.claim))
@@ -141,14 +134,9 @@ export async function awaitCopies(
 /** Moves the volumes off the peer that is asked. Throws volumesStay. */
 export async function moveVolumesOff(context: CliContext, flags: TargetFlags): Promise<void> {
   const say = news(context)
-  const ask = (begins: boolean): Promise<MovesReport & Checked> =>
-    askDaemon(context, flags, {
-      method: 'POST',
-      path: '/volumes/move-off',
-      body: { begins },
-      timeoutMs: checkTimeoutMs,
-    })
-  const first = await ask(true).catch(ifUnknownRoute('/volumes/move-off'))
+  const ask = (begins: boolean): Promise<MovesReport & MoveNotes> =>
+    askDaemon(context, flags, controlRoutes.moveVolumesOff.request({ body: { begins }, timeoutMs: checkTimeoutMs }))
+  const first = await ask(true).catch(ifUnknownRoute)
   if (first === undefined || first.moving.length === 0) return
   say([...(first.notes ?? []), ...first.moving])
   const reasons =
@@ -161,9 +149,7 @@ export async function moveVolumesOff(context: CliContext, flags: TargetFlags): P
 }
 
 /** A handler for `catch` that answers undefined if the daemon lacks the route: it is older, or a witness. */
-export function ifUnknownRoute(path: string): (error: unknown) => undefined {
-  return (error) => {
-    if (requestRefused.is(error) && error.message.includes(`does not know POST ${path}`)) return undefined
-    throw error
-  }
+export function ifUnknownRoute(error: unknown): undefined {
+  if (requestRefused.is(error) && error.details.code === unknownRouteCode) return undefined
+  throw error
 }

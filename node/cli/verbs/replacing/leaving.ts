@@ -1,8 +1,9 @@
 // The command's side of `shoal leave`: it checks, moves volumes, drains the node and says what it waits for. If it is
 // refused or interrupted, it reopens the node.
 import { setTimeout as delay } from 'node:timers/promises'
-import type { DrainReport, DrainRequest } from '../../../base/control.ts'
+import type { DrainReport } from '../../../base/control.ts'
 import { messageOf } from '../../../base/errors.ts'
+import { controlRoutes, type DrainRequest } from '../../../control/routes.ts'
 import { endingSignals } from '../../child.ts'
 import { socketFlags, type TargetFlags } from '../../remote/flags.ts'
 import { askDaemon } from '../../target.ts'
@@ -24,10 +25,9 @@ export type LeaveFlags = Flags<typeof leaveFlags>
 /** The node may have to copy large images to others first. */
 const leaveTimeoutMs = 3_600_000
 const stepEveryMs = 500
-const path = '/leave/drain'
 
 async function takeStep(context: CliContext, flags: TargetFlags, body: DrainRequest): Promise<DrainReport> {
-  const report = await askDaemon<DrainReport>(context, flags, { method: 'POST', path, body, timeoutMs: leaveTimeoutMs })
+  const report = await askDaemon(context, flags, controlRoutes.drain.request({ body, timeoutMs: leaveTimeoutMs }))
   const { obstacles = [], warnings = [] } = report
   if (obstacles.length > 0) throw nodeStays.make({ reasons: obstacles })
   for (const warning of warnings) context.err(`warning: ${warning}`)
@@ -72,10 +72,10 @@ async function interruptibly(work: (signal: AbortSignal) => Promise<void>): Prom
 export async function leaveCluster(context: CliContext, flags: LeaveFlags): Promise<void> {
   const force = flags.force === true
   const remove = async (): Promise<void> => {
-    await askDaemon(context, flags, { method: 'POST', path: '/leave', body: { force }, timeoutMs: leaveTimeoutMs })
+    await askDaemon(context, flags, controlRoutes.leave.request({ body: { force }, timeoutMs: leaveTimeoutMs }))
   }
   if (force) return remove()
-  const checked = await takeStep(context, flags, { step: 'check' }).catch(ifUnknownRoute(path))
+  const checked = await takeStep(context, flags, { step: 'check' }).catch(ifUnknownRoute)
   // Before the cordon: copying may take hours, and until it is done a Pod can restart only on this node.
   await moveVolumesOff(context, flags)
   if (checked?.serving === undefined) return remove()

@@ -1,6 +1,7 @@
 // The verbs that give a claim another volume: from a copy, or its own data on another peer. They show what will happen
 // and ask; the cluster's controllers do it.
 import { keyOf } from '../../../client/object-cache.ts'
+import { controlRoutes } from '../../../control/routes.ts'
 import { homeOf } from '../../../objects/volumes/matching.ts'
 import {
   type Choice,
@@ -12,7 +13,6 @@ import {
   newest,
   setAsideAt,
   setAsideOf,
-  type SetAsideSummary,
 } from '../../../copies/api.ts'
 import { confirmed, yesFlag, type YesFlag } from '../../confirming.ts'
 import { targetFlags, type TargetFlags } from '../../remote/flags.ts'
@@ -149,11 +149,8 @@ const volumeCancelVerb = defineVerb({
   examples: ['shoal volume cancel default/data-db-0'],
   run: async (context, [claim], flags) => {
     checkClaim(claim)
-    const { isCancelled } = await askDaemon<{ readonly isCancelled: boolean }>(context, flags, {
-      method: 'POST',
-      path: '/volumes/cancel',
-      body: { claim },
-    })
+    const request = controlRoutes.cancelReplacement.request({ body: { claim } })
+    const { isCancelled } = await askDaemon(context, flags, request)
     context.out(isCancelled ? `${claim} keeps its volume.` : `${claim} is neither moving nor coming back.`)
     return 0
   },
@@ -166,16 +163,14 @@ const volumeDiscardVerb = defineVerb({
   flags: [yesFlag, ...targetFlags],
   examples: ['shoal volume discard pvc-6e1f0c52-8a7b-4d0e-9c3f-2b5a7d9e1c44'],
   run: async (context, [volume], flags) => {
-    const { setAside = [] } = await askDaemon<{ readonly setAside?: readonly SetAsideSummary[] }>(context, flags, {
-      path: '/volumes',
-    })
+    const { setAside = [] } = await askDaemon(context, flags, controlRoutes.volumes.request())
     const found = setAside.find((one) => one.volume === volume)
     // Whatever is wrong with it, the daemon says.
     if (found !== undefined) {
       const what = `${volume} on ${peerWords(found.peer, found.peerState)} was set aside ${found.age} ago. It may hold data that ${found.claim} has not.`
       if (!(await agrees(context, flags, [what], { command: 'volume discard', word: found.claim }))) return 1
     }
-    await askDaemon(context, flags, { method: 'POST', path: '/volumes/discard', body: { volume } })
+    await askDaemon(context, flags, controlRoutes.discardVolume.request({ body: { volume } }))
     context.out(
       found?.peerState === 'removed'
         ? `${volume} is deleted. Its folder stays on the disk of ${found.peer}, which is no peer any more.`

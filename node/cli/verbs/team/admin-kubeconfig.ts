@@ -1,7 +1,7 @@
 // Keeps the admin kubeconfig of a machine outside the cluster working: it is valid only while the peer that issued it
 // is trusted.
 import { X509Certificate } from 'node:crypto'
-import type { ClusterStatus } from '../../../base/control.ts'
+import { controlRoutes } from '../../../control/routes.ts'
 import { withAddress } from '../../adding/api-address.ts'
 import { isPlainKubeconfig } from '../../adding/fetch-kubeconfig.ts'
 import { badKubeconfig } from '../../errors.ts'
@@ -17,7 +17,7 @@ export async function renewedKubeconfig(
   flags: TargetFlags,
   { server, serverName }: KubeconfigAccess,
 ): Promise<string> {
-  const text = await askDaemon<string>(context, flags, { path: '/kubeconfig' })
+  const text = await askDaemon(context, flags, controlRoutes.kubeconfig.request({ query: {} }))
   if (!isPlainKubeconfig(text))
     throw badKubeconfig.make({ file: `of ${server}`, reason: 'it has more than a server and certificates' })
   return withAddress(text, { server, tlsServerName: serverName })
@@ -27,7 +27,7 @@ export async function renewedKubeconfig(
 export async function checkKeepsAccess(context: CliContext, flags: TargetFlags, peer: string): Promise<void> {
   const certificate = (await findTarget(context, flags))?.certificate
   if (certificate === undefined) return
-  const { peers } = await askDaemon<ClusterStatus>(context, flags, { path: '/status' })
+  const { peers } = await askDaemon(context, flags, controlRoutes.status.request())
   const peerId = peers.find(({ name }) => name === peer)?.peerId
   const { subjectAltName = '' } = new X509Certificate(certificate)
   if (peerId !== undefined && subjectAltName.includes(peerId)) throw wouldLockOut.make({ peer })

@@ -1,9 +1,9 @@
 // shoal uninstall: removes Shoal from this machine. A node first leaves its cluster; on a laptop only the command goes.
 import { existsSync, readdirSync, realpathSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import type { ClusterStatus } from '../../../base/control.ts'
 import { ShoalError } from '../../../base/errors.ts'
 import { daemonOptions } from '../../../config/options.ts'
+import { controlRoutes } from '../../../control/routes.ts'
 import { variablesInFile } from '../../../platform/outside/kept-settings.ts'
 import { confirmed, yesFlag } from '../../confirming.ts'
 import { badArgument } from '../../errors.ts'
@@ -43,7 +43,7 @@ async function nodesOfCluster(
 ): Promise<Situation['nodes']> {
   if (!hasService() || !existsSync(join(dataDirectory, 'cluster.json'))) return []
   try {
-    const status = await askDaemon<ClusterStatus>(context, { dataDir: dataDirectory }, { path: '/status' })
+    const status = await askDaemon(context, { dataDir: dataDirectory }, controlRoutes.status.request())
     return status.removed ? [] : status.peers
   } catch (error) {
     // --force has to work with a daemon that is broken in any way.

@@ -1,5 +1,6 @@
 // The verbs about the data that peers keep of deleted volumes, for `shoal undo`: to see it, and to delete it for good.
 import type { DeletedVolumeStatus } from '../../../base/volume-status.ts'
+import { controlRoutes } from '../../../control/routes.ts'
 import { shortDuration } from '../../../objects/times.ts'
 import { confirmed, yesFlag } from '../../confirming.ts'
 import { badArgument } from '../../errors.ts'
@@ -14,9 +15,7 @@ const purgeWarning =
   'This data is deleted for good: `shoal undo` then brings these claims back empty, or from their copies, which stay for three more days.'
 
 async function deletedOf(context: CliContext, flags: TargetFlags): Promise<readonly DeletedVolumeStatus[]> {
-  return (
-    await askDaemon<{ readonly deleted: readonly DeletedVolumeStatus[] }>(context, flags, { path: '/volumes/deleted' })
-  ).deleted
+  return (await askDaemon(context, flags, controlRoutes.deletedVolumes.request())).deleted
 }
 
 function deletedTable(deleted: readonly DeletedVolumeStatus[]): readonly string[] {
@@ -80,11 +79,8 @@ export const volumePurgeVerb = defineVerb({
       return 1
     }
     for (const [peer, own] of Map.groupBy(doomed, (one) => one.peer)) {
-      await askDaemon(context, flags, {
-        method: 'POST',
-        path: '/volumes/purge',
-        body: { peer, keys: own.map(({ key }) => key) },
-      })
+      const request = controlRoutes.purgeVolumes.request({ body: { peer, keys: own.map(({ key }) => key) } })
+      await askDaemon(context, flags, request)
       context.out(
         `${peer} deletes ${countWords(own, 'volume')} ${own.some(({ isPeerAway }) => isPeerAway) ? 'as soon as it is back' : 'now'}.`,
       )

@@ -6,6 +6,7 @@ import { serviceUnavailable } from '../../../../node/apiserver/status.ts'
 import { Storage } from '../../../../node/apiserver/storage.ts'
 import { controlPrefix } from '../../../../node/base/control.ts'
 import { ApiError } from '../../../../node/client/errors.ts'
+import { controlRoutes } from '../../../../node/control/routes.ts'
 import type { ClientCertificate } from '../../../../node/identity/authentication.ts'
 import type { RbacSource } from '../../../../node/identity/rbac.ts'
 import { SingleAgreed } from '../../../support/api/single-agreed.ts'
@@ -19,6 +20,8 @@ const rbac: RbacSource = {
 }
 const admin = { name: 'admin', groups: ['system:masters'] }
 const own: ClientCertificate = { commonName: admin.name, organizations: admin.groups, expiresMs: 0 }
+
+const routes = Object.values(controlRoutes)
 
 describe('apiserver / commands / clearance', () => {
   let agreed: SingleAgreed
@@ -53,8 +56,10 @@ describe('apiserver / commands / clearance', () => {
         ran.push(`${route.split('/')[1]}(${argument})`)
         throw serviceUnavailable('the test has no daemon')
       }
-      await rejects(answerCommand({ rest: { rbac, storage }, run }, call, certificate), ApiError)
-      await rejects(answerCommand({ rest: { rbac, storage }, run: undefined }, call, certificate), { code: 404 })
+      await rejects(answerCommand({ rest: { rbac, storage }, routes, run }, call, certificate), ApiError)
+      await rejects(answerCommand({ rest: { rbac, storage }, routes, run: undefined }, call, certificate), {
+        code: 404,
+      })
     }
     return ran.join(' ')
   }

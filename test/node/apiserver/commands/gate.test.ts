@@ -1,8 +1,8 @@
 // Who reaches which route of the control socket through a real API server, and what the audit log keeps of it.
 import { deepEqual, doesNotMatch, equal, match, ok } from 'node:assert/strict'
-import { openRoutes } from '../../../../node/apiserver/commands/routes.ts'
 import { passphraseHeader } from '../../../../node/base/control.ts'
 import type { ControlCall } from '../../../../node/control/control-server.ts'
+import { controlRoutes } from '../../../../node/control/routes.ts'
 import type { JsonObject } from '../../../../node/objects/json.ts'
 import { administrator, type ApiFixture } from '../../../support/api/api-fixture.ts'
 import { declaredRoutes, requestFor } from '../../../support/cli/control-routes.ts'
@@ -12,7 +12,10 @@ type Sender = Parameters<ApiFixture['http']>[2]
 
 const rbac = '/apis/rbac.authorization.k8s.io/v1'
 const routes = [...declaredRoutes, 'GET /new', 'POST /new'].sort()
-const open = openRoutes.map(({ name }) => name).sort()
+const open = Object.values(controlRoutes)
+  .filter(({ access }) => access !== 'socket')
+  .map(({ name }) => name)
+  .sort()
 const overviews = ['doctor', 'paths', 'state', 'status', 'upgrade', 'volumes', 'volumes/deleted'].map(
   (name) => `GET /${name}`,
 )

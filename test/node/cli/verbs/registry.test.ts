@@ -12,7 +12,7 @@ describe('cli / verbs / registry', () => {
   it('lists every exported verb', () => {
     const registry = readFileSync(join(folder, 'registry.ts'), 'utf8')
     for (const file of globSync('**/*.ts', { cwd: folder })) {
-      for (const [, name = ''] of readFileSync(join(folder, file), 'utf8').matchAll(/^export const (\w+): Verb = /gm)) ok(new RegExp(`\\b${name}\\b`).test(registry.split('readonly VerbGroup[]')[1] ?? ''), `${name} of ${file}`)
+      for (const [, name = ''] of readFileSync(join(folder, file), 'utf8').matchAll(/^export const (\w+) = defineVerb/gm)) ok(new RegExp(`\\b${name}\\b`).test(registry.split('readonly VerbGroup[]')[1] ?? ''), `${name} of ${file}`)
     }
   })
 })

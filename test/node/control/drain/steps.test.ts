@@ -1,11 +1,12 @@
 // The drain of a leaving node, with the real controllers and scheduler in virtual time.
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
-import type { DrainReport, DrainRequest } from '../../../../node/base/control.ts'
+import type { DrainReport } from '../../../../node/base/control.ts'
 import { createClient } from '../../../../node/client/client.ts'
 import { ApiError } from '../../../../node/client/errors.ts'
 import { nodes } from '../../../../node/client/resource-types.ts'
 import { budgetObstacles } from '../../../../node/control/drain/obstacles.ts'
 import { drainStep } from '../../../../node/control/drain/steps.ts'
+import type { DrainRequest } from '../../../../node/control/routes.ts'
 import type { Node, Pod, PodSpec } from '../../../../node/objects/generated/core-v1.ts'
 import { isPodActive, isPodReady } from '../../../../node/objects/pods/lifecycle.ts'
 import { publishedAnnotation } from '../../../../node/public-dns/model/status.ts'
