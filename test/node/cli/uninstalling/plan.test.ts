@@ -31,11 +31,20 @@ describe('cli / uninstalling / plan', () => {
   it('warns if fewer than three voters remain', () => {
     match(told({}), /three voters/)
     doesNotMatch(told({ nodes: voters(4) }), /three voters/)
+    match(
+      told({ nodes: [{ role: 'leader' }, { role: 'voter' }, { role: 'voter' }, { role: 'guest' }] }),
+      /three voters/,
+    )
+  })
+
+  it('does not warn of the quorum if there are no other nodes', () => {
+    for (const nodes of [[], voters(1)]) doesNotMatch(told({ nodes }), /quorum/)
   })
 
   it('names the volumes that are lost, and data that stays', () => {
     doesNotMatch(told({ nodes: voters(1) }), /DELETED/)
     match(told({ purges: true, isForced: true }), /DELETED.*: db/)
+    doesNotMatch(told({ purges: true, nodes: [], volumes: [] }), /volumes/)
     doesNotMatch(told({ purges: true }), /: db/)
     match(told({ purges: true, dataDirectory: '/srv' }), /Delete \/srv yourself/)
   })

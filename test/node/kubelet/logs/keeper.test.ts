@@ -260,7 +260,8 @@ describe('kubelet / logs / keeper', function () {
     const { uid } = (await client.resource(pods).create({ metadata: { namespace: 'default', name: 'web' } })).metadata
     const recordOf = (metadata: object) => makeRecord(client, bench.addPod('web', { creationTimestamp, ...metadata }))
     equal((await recordOf({ uid }))?.namespaceUid, namespaceUid)
-    deepEqual([await recordOf({ uid: 'earlier' }), await recordOf({ namespace: 'gone' })], [undefined, undefined])
+    equal(await recordOf({ uid: 'earlier' }), undefined)
+    equal(await makeRecord(createClient(new FakeApi()), bench.addPod('without-namespace')), undefined)
   })
 
   it('counts the revisions of a Deployment and the runs of a CronJob as one workload', async () => {

@@ -46,7 +46,7 @@ describe('ingress / proxy / annotated / gate guards', () => {
   let gate: Gate
   /** What the server for authentication says to the next questions. */
   let answers: (number | BackendFailure)[]
-  let asked: (Manner & { readonly headers: readonly string[] })[]
+  let asked: (Manner & { readonly headers: readonly string[]; readonly address: string })[]
   let outcome: PromiseWithResolvers<string>
   let details: string
 
@@ -97,8 +97,8 @@ describe('ingress / proxy / annotated / gate guards', () => {
     gate = new Gate({
       current: (target) => target,
       ownPorts: () => new Set([80, 443]),
-      ask(sent, _backend, manner, asker) {
-        asked.push({ ...manner, headers: sent.headers })
+      ask(sent, { address }, manner, asker) {
+        asked.push({ ...manner, headers: sent.headers, address })
         const status = answers.shift() ?? 'broken'
         const headers = ['X-User', 'ann', 'X-Private', '1', 'Set-Cookie', 'session']
         if (typeof status === 'string') asker.failed(status)
@@ -204,6 +204,22 @@ describe('ingress / proxy / annotated / gate guards', () => {
       asked.map(({ edits }) => edits?.[0]?.set[0]?.[1]),
       ['127.0.0.1', '127.0.0.1', '127.0.0.1:80'],
     )
+  })
+
+  it('keeps the addresses and the TLS names of two servers apart, whichever user has asked before', async () => {
+    const sites = ['127.0.0.2', '127.0.0.3'].map((host) => ({
+      host,
+      policy: byName({ host, isEncrypted: true, port: 443 }),
+    }))
+    for (const [user, status, expected] of [
+      ['ann', 200, 'delivered'],
+      ['bob', 401, '401'],
+    ] as const) {
+      for (const { host, policy } of sites) {
+        equal(await passWith([status], policy, { headers: ['cookie', user] }), expected)
+        deepEqual([asked.at(-1)?.address, asked.at(-1)?.tls?.serverName], [host, host])
+      }
+    }
   })
 
   it('asks no server that only this machine can reach, and none in a loop', async () => {
