@@ -4,10 +4,12 @@ import { randomUUID } from 'node:crypto'
 import { controlPrefix } from '../base/control.ts'
 import { createClient } from '../client/client.ts'
 import type { Client } from '../client/client.ts'
+import { ApiError } from '../client/errors.ts'
 import { httpTransport } from '../client/http-transport.ts'
 import type { HttpTransportOptions } from '../client/http-transport.ts'
 import type { ControlRequest } from '../control/route.ts'
 import { controlRoutes } from '../control/routes.ts'
+import { requestRefused } from './errors.ts'
 import { parseKubeconfig } from './kubeconfig.ts'
 import type { KubeconfigAccess } from './kubeconfig.ts'
 import { kubeconfigsOf, readAccess, serverOverride } from './remote/access.ts'
@@ -36,7 +38,7 @@ export function transportOptionsOf({
   return { servers: [server], session: randomUUID(), ...trust, ...keyPair, ...(token === undefined ? {} : { token }) }
 }
 
-/** Runs `use` with a client and closes it afterwards. */
+/** Runs `use` with a client and closes it afterwards. Throws SHOAL_REQUEST_REFUSED for what the API refuses. */
 export async function withClient<T>(
   context: CliContext,
   flags: TargetFlags,
@@ -46,6 +48,8 @@ export async function withClient<T>(
   const transport = httpTransport({ ...transportOptionsOf(await accessOf(context, flags)), ...options })
   try {
     return await use(createClient(transport))
+  } catch (error) {
+    throw error instanceof ApiError ? requestRefused.make({ message: error.message }, error) : error
   } finally {
     await transport.close()
   }
