@@ -345,7 +345,7 @@ export interface UpgradeStatus {
   readonly why?: string
   /** What the next step waits for. */
   readonly waitsFor?: string
-  readonly machines: readonly { readonly name: string; readonly standing: string; readonly failed: boolean }[]
+  readonly machines: readonly { readonly name: string; readonly standing: string; readonly failed: boolean; readonly isOff?: boolean }[]
   /** Peers of older builds do not say it, and upgrade no such cluster. */
   readonly otherProcessors?: readonly OtherProcessor[]
 }

@@ -19,8 +19,8 @@ import type { ApiObject } from './types.ts'
 
 /** What somebody tells of an object. */
 export interface EventRecorder {
-  /** `reason` is one word in CamelCase, `message` a sentence for people. */
-  event(object: ObjectReference, type: 'Normal' | 'Warning', reason: string, message: string): void
+  /** `reason` is one word in CamelCase, `message` a sentence for people; `annotations` say the same to programs. */
+  event(object: ObjectReference, type: 'Normal' | 'Warning', reason: string, message: string, annotations?: Event['metadata']['annotations']): void
 }
 
 /** A reference to an object, as events carry it. */
@@ -86,13 +86,14 @@ class Recorder implements EventRecorder {
     this.#host = host
   }
 
-  event(object: ObjectReference, type: 'Normal' | 'Warning', reason: string, message: string): void {
+  event(object: ObjectReference, type: 'Normal' | 'Warning', reason: string, message: string, annotations?: Event['metadata']['annotations']): void {
     if (!this.#allowed(`${object.kind}/${object.namespace}/${object.name}/${object.uid}`)) {
       this.#dropped('rate')
       return
     }
     const key = JSON.stringify([object.uid, object.kind, object.namespace, object.name, object.fieldPath, type, reason, message])
-    const event = this.#next(key, object, type, reason, message)
+    const next = this.#next(key, object, type, reason, message)
+    const event = annotations === undefined ? next : { ...next, metadata: { ...next.metadata, annotations } }
     if (!this.#queue.push({ key, event })) {
       this.#dropped('queue')
       return

@@ -204,10 +204,17 @@ function chooseBatch(wish: Wish, machines: readonly Machine[], well: number, now
   }
 }
 
+interface Standing {
+  readonly text: string
+  readonly failed: boolean
+  /** It is off, and takes its turn when it returns. */
+  readonly isOff: boolean
+}
+
 /** Where a machine stands, for people. */
-export function standing(wish: Wish, machine: Machine): { readonly text: string; readonly failed: boolean } {
+export function standing(wish: Wish, machine: Machine): Standing {
   const attempt = resultAt(wish, machine)
-  const is = (text: string, failed = false): { readonly text: string; readonly failed: boolean } => ({ text, failed })
+  const is = (text: string, failed = false): Standing => ({ text, failed, isOff: false })
   const toward: { readonly [aim in Aim]: string } = {
     forward: 'is being upgraded',
     back: 'goes back to the version that it had',
@@ -224,12 +231,10 @@ export function standing(wish: Wish, machine: Machine): { readonly text: string;
   const isNew = machine.report.build.id === wish.build.id
   if (!isNew && !fits(wish.build, machine)) return is('keeps its version: the package is for another type of processor')
   if (owes(wish, machine)) {
-    if (machine.state !== 'alive')
-      return is(
-        wish.aim === 'forward'
-          ? 'is off, and gets the new version when it returns'
-          : 'is off, and goes back when it returns',
-      )
+    if (machine.state !== 'alive') {
+      const later = wish.aim === 'forward' ? 'gets the new version' : 'goes back'
+      return { ...is(`is off, and ${later} when it returns`), isOff: true }
+    }
     if (wish.aim === 'back') return is('waits for its turn to go back')
     if (wish.inBatches === true) return is('waits for its turn')
     return is(machine.report.holds === wish.package.hash ? 'has the package' : 'fetches the package')

@@ -142,8 +142,8 @@ export class Upgrader implements Startable {
       ...(wish.why === undefined ? {} : { why: wish.why }),
       ...(step.kind === 'wait' && !over ? { waitsFor: step.for } : {}),
       machines: machines.map((machine) => {
-        const { text, failed } = standing(wish, machine)
-        return { name: machine.name, standing: text, failed }
+        const { text, failed, isOff } = standing(wish, machine)
+        return { name: machine.name, standing: text, failed, isOff }
       }),
       otherProcessors: wish.aim === 'forward' ? otherProcessors(wish.build, machines) : [],
     }

@@ -41,6 +41,6 @@ export async function signInCommand(deps: ProviderClientDeps, exchange: Exchange
   } catch (error) {
     if (!(error instanceof ShoalError)) throw error
     const { message } = error
-    throw signInRefused.is(error) ? unauthorized(message) : failure(502, 'InternalError', message)
+    throw signInRefused.is(error) ? unauthorized(error.details.why) : failure(502, 'InternalError', message)
   }
 }

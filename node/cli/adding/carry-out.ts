@@ -26,8 +26,8 @@ export interface Means {
   readonly report: (error: ShoalError) => void
 }
 
-/** Lines of the launcher and of `shoal join` that explain a long wait. */
-const worthTelling = /^(?:shoal: (?=installing|waiting|going on without)|(?=waiting: ))(.*)/
+/** The tags of lines that explain a long wait: machine.sh gives the launcher one, and `shoal join` has its own. */
+const worthTelling = /^(?:shoal-progress: |(?=waiting: ))(.*)/
 
 /** Does the work for all items, for some at a time; answers in their order. */
 export async function severalAtOnce<Item, Result>(

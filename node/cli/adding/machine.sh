@@ -23,6 +23,9 @@ option() {
 own_data=$(option SHOAL_DATA_DIR)
 data=${own_data:-/var/lib/shoal}
 
+# The launcher begins its progress lines with this, and carry-out.ts passes them on.
+export shoal_progress_tag=shoal-progress
+
 # With the folder named, a cluster of `shoal up` on the same machine does not answer in the daemon's place.
 ask() { "$shoal" "$@" --data-dir "$data"; }
 state() { ask state 2> /dev/null || echo silent; }

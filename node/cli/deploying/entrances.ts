@@ -88,10 +88,10 @@ async function refusalOf(
   { port, protocol }: PublishedPort,
 ): Promise<string | undefined> {
   const refusals = portRefusals(await eventsOf(client, namespace, uid), clock.wallMs())
-  const message = refusals.findLast((text) => text.startsWith(`Port ${port}/${protocol} `))
+  const { message, service = '' } = refusals.findLast((one) => one.port === `${port}/${protocol}`) ?? {}
   // A service that was renamed had the port until the end of this deployment.
-  const holder = new RegExp(`the Service ${namespace}/(\\S+) has it`).exec(message ?? '')?.[1]
-  return holder === undefined
+  const [home, holder] = service.split('/')
+  return holder === undefined || home !== namespace
     ? message
     : client
         .resource(services)

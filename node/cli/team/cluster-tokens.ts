@@ -23,9 +23,7 @@ async function requestTokens(cluster: JsonObject, body: JsonObject): Promise<Pro
     }
   } catch (error) {
     if (!(error instanceof ApiError) || error.code !== 401) throw error
-    // The peer's message may already begin as this error's does.
-    const opening = signInRefused.make({ why: '' }).message
-    throw signInRefused.make({ why: error.message.replace(opening, '') }, error)
+    throw signInRefused.make({ why: error.message }, error)
   } finally {
     await transport.close()
   }

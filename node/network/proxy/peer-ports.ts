@@ -11,7 +11,7 @@ import { nodes } from '../../client/resource-types.ts'
 import { plainAddress } from '../../objects/address-ranges.ts'
 import type { ContainerPort, ObjectReference, Pod, Service } from '../../objects/generated/core-v1.ts'
 import { isOnPeers } from '../../objects/services/on-peers.ts'
-import { portOpened, portTaken } from '../../objects/services/taken-ports.ts'
+import { portOpened, type PortRefusal, portTaken, refusalAnnotations } from '../../objects/services/taken-ports.ts'
 import type { socketsAt } from '../../platform/kernel/listening-ports.ts'
 import { peerPortKey, protocolOf } from './model.ts'
 import {
@@ -220,10 +220,19 @@ export class PeerPorts {
     })
   }
 
-  #refusalText(claim: PortClaim): readonly string[] {
+  /** The key of the Service that has a port; empty if none has. */
+  #serviceAt(port: string, claims: readonly PortClaim[]): string {
+    const served = claims.find((one) => one.port === port && one.kind === 'service' && !this.#refused.has(idOf(one)))
+    const [withNodePort = ''] = this.#nodePorts.entries().find(([, ports]) => ports.includes(port)) ?? []
+    return served?.name ?? withNodePort
+  }
+
+  #refusalOf(claim: PortClaim, claims: readonly PortClaim[]): readonly PortRefusal[] {
     const by = this.#refused.get(idOf(claim))
+    if (by === undefined) return []
     const remedy = claim.kind === 'socket' ? 'Stop publishing it there.' : 'Publish another port.'
-    return by === undefined ? [] : [`Port ${claim.port} is not opened on ${this.#self}: ${by} has it. ${remedy}`]
+    const message = `Port ${claim.port} is not opened on ${this.#self}: ${by} has it. ${remedy}`
+    return [{ message, port: claim.port, service: this.#serviceAt(claim.port, claims) }]
   }
 
   #tell(claims: readonly PortClaim[]): void {
@@ -231,20 +240,22 @@ export class PeerPorts {
     this.#told = new Map()
     for (const [uid, own] of Map.groupBy(claims, ({ object }) => object?.uid)) {
       const object = own[0]?.object
-      const messages = new Set(own.flatMap((claim) => this.#refusalText(claim)))
-      if (object !== undefined) this.#tellObject(object, [...messages], before.get(uid))
+      const refusals = own.flatMap((claim) => this.#refusalOf(claim, claims))
+      const distinct = new Map(refusals.map((one) => [one.message, one]))
+      if (object !== undefined) this.#tellObject(object, [...distinct.values()], before.get(uid))
     }
   }
 
-  #tellObject(object: ObjectReference, messages: readonly string[], last: Told | undefined): void {
+  #tellObject(object: ObjectReference, refusals: readonly PortRefusal[], last: Told | undefined): void {
     const { events, clock } = this.#deps
-    if (messages.length === 0) {
+    if (refusals.length === 0) {
       if (last !== undefined) events.event(object, 'Normal', portOpened, `Its ports are open on ${this.#self}.`)
       return
     }
-    const now = { text: messages.join(' '), atMs: clock.bootMs() }
+    const now = { text: refusals.map(({ message }) => message).join(' '), atMs: clock.bootMs() }
     const isKnown = last?.text === now.text && now.atMs - last.atMs < tellAgainMs
-    if (!isKnown) for (const message of messages) events.event(object, 'Warning', portTaken, message)
+    if (!isKnown)
+      for (const one of refusals) events.event(object, 'Warning', portTaken, one.message, refusalAnnotations(one))
     this.#told.set(object.uid, isKnown ? last : now)
   }
 }

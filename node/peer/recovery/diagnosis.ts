@@ -87,9 +87,8 @@ function unreachable({ record, why, small }: Looked): Observation {
   if (small === true) return broken('path-mtu', `${record.name} answers short messages and no long ones (${at}): something on the way drops large packets`, 'Lower the MTU of one of the interfaces.')
   if (/ECONNREFUSED/.test(why)) return broken('daemon-not-listening', `nothing listens at ${record.name} (${at}): the node is up, but its daemon is stopped or uses another port`, 'Run `systemctl status shoal` there.')
   if (/EHOSTUNREACH|ENETUNREACH/.test(why)) return broken('node-no-response', `there is no route to ${record.name} (${at}): the node is off, or the route is missing`, 'Start it, or check the routes.')
-  if (/time|abort|ETIMEDOUT/i.test(why)) return broken('node-no-response', `no answer from ${record.name} (${at}): the node is off, or a firewall drops the packets`, 'Start it, or open the port.')
   if (/remote peer|identity|peer id/i.test(why)) return broken('node-key-mismatch', `a machine with another key answers in place of ${record.name} (${at}): the address is taken, or its data directory was replaced`)
-  return broken('node-no-response', `${record.name} does not answer (${at}): ${why}`)
+  return broken('node-no-response', `no answer from ${record.name} (${at}): ${why}`, 'Check that the node is on, and that no firewall drops the packets.')
 }
 
 const portsOf = (addresses: readonly string[]): string => [...new Set(addresses.map((address) => /\/tcp\/(\d+)/.exec(address)?.[1] ?? ''))].join(', ')

@@ -9,5 +9,5 @@ import type { World } from '../world.ts'
 export function takenPortCauses(item: Item, world: World): readonly Cause[] {
   // Events that are not warnings cost a survey another request.
   if (portRefusals(world.eventsOf(item), world.nowMs).length === 0) return []
-  return portRefusals(world.eventsOf(item, portOpened), world.nowMs).map((message) => broken('port-taken', message))
+  return portRefusals(world.eventsOf(item, portOpened), world.nowMs).map(({ message }) => broken('port-taken', message))
 }

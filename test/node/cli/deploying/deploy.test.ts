@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { timestamp } from '../../../../node/base/clock.ts'
 import { runCli } from '../../../../node/cli/program.ts'
 import { events, ingresses, nodes, persistentVolumeClaims, services } from '../../../../node/client/resource-types.ts'
+import { refusalAnnotations } from '../../../../node/objects/services/taken-ports.ts'
 import { TestCommand } from '../../../support/cli/command.ts'
 import { DeployBench } from '../../../support/projects/deploy-bench.ts'
 import { onInternet } from '../../../support/volumes/volume-fixtures.ts'
@@ -206,6 +207,10 @@ describe('cli / deploying / deploy', function () {
       message: `Port 22/tcp is not opened on peer-1: the Service ${namespace}/renamed has it.`,
     })
     equal((await deploy()).out, 'git: port 22\ngit: port 2222')
+    // With annotations, the wording does not matter.
+    const annotations = refusalAnnotations({ message, port: '2222/tcp', service: '' })
+    await bench.client.resource(events).patch('taken', namespace, { metadata: { annotations } })
+    equal((await deploy()).out, 'git: port 22')
   })
 
   it('says why a service fails before it goes back', async () => {

@@ -46,9 +46,9 @@ describe('network / proxy / the first user of a port', () => {
         listeningPorts: () => Promise.resolve(new Set(sockets.map(({ port }) => port))),
         socketsAt: () => Promise.resolve(sockets),
         events: {
-          event: (involvedObject, type, reason, message) =>
+          event: (involvedObject, type, reason, message, annotations) =>
             void events.push({
-              metadata: {},
+              metadata: { annotations },
               involvedObject,
               type,
               reason,
@@ -106,12 +106,13 @@ describe('network / proxy / the first user of a port', () => {
     portRefusals(
       events.filter(({ involvedObject }) => involvedObject.name === name),
       api.clock.wallMs(),
-    )
+    ).map(({ message }) => message)
 
   it('Ingress keeps its ports, also after a boot and with a damaged file', async () => {
     await addIngress()
     equal(await podGets(443), false)
     deepEqual(refusalsOf('proxy'), ['Port 443/tcp is not opened on a: Ingress has it. Publish another port.'])
+    deepEqual(events[0]?.metadata.annotations, { 'shoal.dev/port': '443/tcp', 'shoal.dev/taken-by-service': '' })
     equal(await podGets(80, '192.0.2.1'), false)
     boot()
     equal(await podGets(443), false)
