@@ -40,7 +40,7 @@ const zone: EdgeOrder = {
   },
 }
 
-describe('network / edge / supervisor', function () {
+describe('edge / supervisor', function () {
   this.timeout(2 * patienceMs)
   const metrics = createMetrics()
   const resolver = new Resolver({ tries: 1, timeout: patienceMs })

@@ -24,7 +24,7 @@ const claimWith = (annotations: JsonObject, storageClassName = 'plain'): JsonObj
   spec: { storageClassName, accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } },
 })
 
-describe('apiserver / admission / volumes', () => {
+describe('copies / admission', () => {
   let api: ApiFixture
   before(async () => {
     api = await ApiFixture.start()

@@ -10,7 +10,7 @@ import { notAsking, requestOf } from '../../../../node/copies/model/replacing/re
 import { ApiFixture } from '../../../support/api/api-fixture.ts'
 import { makeClaim, makeUser, makeVolume, onNode } from '../../../support/volumes/volume-fixtures.ts'
 
-describe('apiserver / subresources / eviction of Pods with volumes', () => {
+describe('copies / admission / eviction of Pods with volumes', () => {
   let fixture: ApiFixture
   let client: Client
   before(async () => {

@@ -25,7 +25,7 @@ function writable(names: readonly string[], metadata: JsonObject = {}): readonly
   })
 }
 
-describe('apiserver / admission / volumes / guest volumes', () => {
+describe('copies / admission / guest volumes', () => {
   it('reports only on work that it was given', () => {
     deepEqual(writable([]), [])
     deepEqual(writable([assignmentAnnotation]), [recordAnnotation])

@@ -16,7 +16,7 @@ const tolerating = (tolerationSeconds: number): Workload => ({
   pod: { tolerations: [{ key: 'node.kubernetes.io/unreachable', operator: 'Exists', tolerationSeconds }] },
 })
 
-describe('controllers / persistent volume / fencing', () => {
+describe('copies / fencing', () => {
   let world: World
   let uid: string | undefined
   afterEach(() => world.plane.stop())

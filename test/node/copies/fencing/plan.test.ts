@@ -36,7 +36,7 @@ function ties(storages: readonly (Storage | undefined)[], server?: string): bool
   return planTie(pod, { storage, node: makeNode, lonePublicMachine: server }) !== undefined
 }
 
-describe('controllers / persistent volume / fencing / plan', () => {
+describe('copies / fencing / plan', () => {
   const recreated = local({}, { 'shoal.dev/on-peer-loss': 'recreate' })
   const cases: readonly (readonly [string, readonly (Storage | undefined)[], boolean, server?: string])[] = [
     ['a local volume', [local()], true],

@@ -27,7 +27,7 @@ function changed(name: string, minutes: number, { gone = true, isShutDown = fals
   return { ...makeNode(name, { gone }), status: { conditions } }
 }
 
-describe('controllers / persistent volume / replacing / automatic', () => {
+describe('copies / replacing / automatic', () => {
   const sibling = { claim: makeClaim({}, { name: 'log' }), volume: volumeWith(copyOf(1)), meant: [] }
   const living = (...names: string[]): Node[] => names.map((name) => changed(name, 0, { gone: false }))
 

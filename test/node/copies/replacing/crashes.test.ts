@@ -21,7 +21,7 @@ async function disturb(world: World, random: Random): Promise<void> {
   await world.annotate(Object.fromEntries(asked))
 }
 
-describe('controllers / persistent volume / replacing / crashes', () => {
+describe('copies / replacing / crashes', () => {
   for (let seed = 1; seed <= seeds; seed++) {
     const isMove = seed % 2 === 1
     it(`${isMove ? 'a move loses no write' : 'a recovery keeps the old data'}, seed ${seed}`, async () => {

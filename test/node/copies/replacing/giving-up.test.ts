@@ -26,7 +26,7 @@ import {
 
 const volume = volumeWith(copyOf(1))
 
-describe('controllers / persistent volume / giving up a volume', () => {
+describe('copies / giving up a volume', () => {
   const storageClass = makeClass({ metadata: { annotations: { 'shoal.dev/on-peer-loss': 'recreate' } } })
   const view: Parameters<typeof planLoss>[0] = { claim: idleClaim, storageClass, nodes: nodesWithout('a'), users: [] }
   const isGivenUp = (fields: Partial<typeof view>, lost = volume): boolean =>
@@ -77,7 +77,7 @@ describe('controllers / persistent volume / giving up a volume', () => {
   })
 })
 
-describe('controllers / persistent volume / deleting a volume', () => {
+describe('copies / deleting a volume', () => {
   const finalizers = [volumeProtection, folderFinalizer, 'other']
   const released = { ...volume, metadata: { ...volume.metadata, finalizers }, status: { phase: 'Released' } }
   const elsewhere = makeClaim({ volumeName: 'other' })

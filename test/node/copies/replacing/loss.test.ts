@@ -8,7 +8,7 @@ const volume = makeVolume('v', { nodeAffinity: onNode('n1'), claimRef: { namespa
 const recreate = makeClass({ metadata: { name: 'local-path', annotations: { 'shoal.dev/on-peer-loss': 'recreate' } } })
 const claim = makeClaim({ volumeName: 'v' })
 
-describe('controllers / persistent volume / loss', () => {
+describe('copies / loss', () => {
   it('a peer is gone when its Node says so or is no more', () => {
     equal(goneHome(volume, [makeNode('n1')]), undefined)
     equal(goneHome(volume, [makeNode('n1', { gone: true })]), 'n1')

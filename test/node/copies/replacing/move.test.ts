@@ -12,7 +12,7 @@ import { claimInstants } from '../../../../node/copies/model/replacing/choices.t
 import { asking, notAsking } from '../../../../node/copies/model/replacing/request.ts'
 import { World } from './world.ts'
 
-describe('controllers / persistent volume / replacing / move', () => {
+describe('copies / replacing / move', () => {
   let world: World
   const isClosed = (): boolean => world.volume().metadata.annotations?.[replacedBy] !== undefined
   const cordon = (unschedulable: boolean): void =>

@@ -65,7 +65,7 @@ const afterLoss = claimWith({ source: 'newest', because: 'peer-loss' })
 const drain = { claim: claimWith({ because: 'drain' }), nodes: [makeNode('a', { unschedulable: true }), makeNode('b')] }
 const aside = copiedVolume({ name: 'aside', home: 'c', annotations: { [setAside]: '2026-01-01T00:00:00Z' } })
 
-describe('controllers / persistent volume / replacing / plan', () => {
+describe('copies / replacing / plan', () => {
   describe('obstacles', () => {
     const unfilled = copiedVolume({ annotations: fillingFrom([copyOf(1)]) })
     const managedFields = [{ fieldsV1: { 'f:spec': { 'f:nodeName': {} } } }]

@@ -11,7 +11,7 @@ import { World } from './world.ts'
 const byItself = { annotations: { 'shoal.dev/copies': '2', 'shoal.dev/come-back-after': '2m' } }
 const tolerations = [{ key: 'node.kubernetes.io/unreachable', operator: 'Exists', effect: 'NoExecute' }]
 
-describe('controllers / persistent volume / replacing / recovery', () => {
+describe('copies / replacing / recovery', () => {
   let world: World
   const aside = () => world.volumes().filter(isSetAside)
   const recreate = () =>

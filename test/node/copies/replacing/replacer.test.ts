@@ -60,7 +60,7 @@ function setUp({ gone = '', users = new Array<Pod>(), meant = [closed, filledFro
   return { api, takeover, caches, replacer, store, told, volumeName }
 }
 
-describe('controllers / persistent volume / replacing / replacer', () => {
+describe('copies / replacing / replacer', () => {
   it('does not switch while the API has a Pod that the cache lacks', async () => {
     const { api, replacer, store, told, volumeName } = setUp()
     const claim = store(claimsPath, recovery)

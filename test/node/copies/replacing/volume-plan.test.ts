@@ -34,7 +34,7 @@ function next(volume: PersistentVolume, claim: PersistentVolumeClaim | undefined
   return whyClosed(annotated(volume, step.annotations)) ?? 'is opened'
 }
 
-describe('controllers / persistent volume / replacing / volume plan', () => {
+describe('copies / replacing / volume plan', () => {
   const old = volumeWith(copyOf(1))
   const replaced = annotated(old, { [replacedBy]: newName })
   const moved = annotated(replaced, { [moving]: 'true' })
@@ -96,7 +96,7 @@ describe('controllers / persistent volume / replacing / volume plan', () => {
   })
 })
 
-describe('controllers / persistent volume / replacing / pod plan', () => {
+describe('copies / replacing / pod plan', () => {
   const pod: Pod = { ...makeUser('data', 'a'), metadata: { creationTimestamp: '2026-01-01T00:00:00Z' } }
   const done = claimWith({}, { state: 'done' })
 

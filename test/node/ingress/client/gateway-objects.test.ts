@@ -9,7 +9,7 @@ import { FakeApi, settle } from '../../../support/api/fake-api.ts'
 
 const root = '/apis/gateway.networking.k8s.io/v1'
 
-describe('client / gateway objects', () => {
+describe('ingress / client / gateway objects', () => {
   it('further kinds are asked for with the first own Gateway, which waits for them, and ConfigMaps with the first policy', async () => {
     const api = new FakeApi()
     const listed = new Set<string | undefined>()

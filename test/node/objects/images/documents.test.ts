@@ -31,7 +31,7 @@ function documents(
   return [JSON.stringify({ manifests: [entry] }), manifest, config]
 }
 
-describe('images / model / documents', () => {
+describe('objects / images / documents', () => {
   it('reads processors and layers, and keeps no text that the index does not lead to', () => {
     const image = describeImage([...documents(), '{"stray":true}'], measureText)
     deepEqual([image.variants.map(({ architecture }) => architecture), image.layers], [['arm64'], [layer]])
