@@ -154,7 +154,10 @@ function placeUnits(under: (path: string) => string): void {
 async function restart(): Promise<void> {
   await systemctl('daemon-reload')
   await systemctl('enable', ...units)
-  await systemctl('restart', ...units)
+  // In one call, systemd would stop the daemon first, and start it only after the runtime has checked its files.
+  const [runtime, ...others] = units
+  await systemctl('restart', runtime)
+  await systemctl('restart', ...others)
 }
 
 /** How the daemon of this machine stands; undefined when none answers. */

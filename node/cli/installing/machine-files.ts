@@ -12,7 +12,7 @@ import { linkForEarlierVersions } from './units.ts'
 /** Where the program lies. */
 export const place = '/opt/shoal'
 
-/** The systemd units, whose files are in systemd/. */
+/** The systemd units, whose files are in systemd/. The container runtime comes first. */
 export const units = [
   'shoal-containerd.service',
   'shoal-warden.service',

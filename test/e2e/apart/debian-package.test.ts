@@ -41,7 +41,7 @@ cat > "$2/tools/systemctl" <<'END'
 #!/bin/sh
 case "$*" in
   *is-enabled*) echo enabled ;;
-  *restart*)
+  *restart*shoal.service*)
     [ ! -e /run/daemon ] || kill $(cat /run/daemon)
     rm -f /run/daemon
     grep -q good /opt/shoal/node/main.ts || exit 0
@@ -120,7 +120,7 @@ describe('cli / installing / Debian package', () => {
     const [, installed = '', upgraded = '', removed = '', purged = ''] = printed.split('== --')
     match(
       installed,
-      /deb-systemd-helper enable shoal\.service\n[^]*systemctl daemon-reload\ndeb-systemd-invoke restart shoal-containerd\.service shoal-warden\.service shoal\.service shoal-shutdown\.service\n/,
+      /deb-systemd-helper enable shoal\.service\n[^]*systemctl daemon-reload\ndeb-systemd-invoke restart shoal-containerd\.service\n.* restart shoal-warden\.service\n.* restart shoal\.service\n.* restart shoal-shutdown\.service\n/,
     )
     for (const file of [
       'etc/default/shoal',

@@ -29,6 +29,7 @@ ends() { grep -c '^daemon ended' /var/log/supervisor.log || true; }
 daemon() { for process in /proc/[0-9]*; do tr '\\0' ' ' < $process/cmdline | grep -qE '/node/[a-z]+\\.[jt]s daemon ' && echo \${process#/proc/}; done 2> /dev/null; }
 case $1 in
   restart)
+    case "$* " in *' shoal '* | *' shoal.service '*) ;; *) exit 0 ;; esac
     for pid in $(daemon); do
       kill $pid 2> /dev/null
       while kill -0 $pid 2> /dev/null; do sleep 0.05; done

@@ -51,6 +51,7 @@ case $1 in
       rm /run/runtime
     fi ;;
   restart)
+    case "$* " in *' shoal '* | *' shoal.service '*) ;; *) exit 0 ;; esac
     [ ! -e /run/broken ] || { echo 'Job for shoal.service failed.' >&2; exit 1; }
     stop
     echo started >> /run/starts
