@@ -4,7 +4,10 @@ import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 
 /** The latest released version. */
-export const releasedCommit = 'cdaa176993d8'
+export const releasedCommit = '84b640849eb6'
+
+/** The first released version. It has another Node, and its daemon serves Ingress itself. */
+export const firstReleasedCommit = 'cdaa176993d8'
 
 /** The last version that served the API of Kubernetes 1.32. */
 export const kubernetes132Commit = '04671f07ea81'

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { debianArchitecture } from '../../../node/cli/installing/debian-package.ts'
 import { ownVersion } from '../../../node/platform/files/version.ts'
-import { releasedCommit } from '../../runner/commits.ts'
+import { firstReleasedCommit } from '../../runner/commits.ts'
 import { builtRelease } from '../../support/cli/release.ts'
 import { type SshMachine, SshMachines } from '../../support/clusters/ssh-machines.ts'
 import { eventually } from '../../support/eventually.ts'
@@ -74,7 +74,9 @@ describe('e2e / release / nodes', function () {
       server = await lab.machineForPods('server')
       await server.sh('iptables-nft -P FORWARD DROP; iptables-nft -A FORWARD -s 10.0.0.0/8 -j ACCEPT')
       untouched = await server.sh(footprint)
-      execFileSync('git', ['archive', '--prefix=shoal/', '-o', join(work, 'old.tar'), releasedCommit], { cwd: root })
+      execFileSync('git', ['archive', '--prefix=shoal/', '-o', join(work, 'old.tar'), firstReleasedCommit], {
+        cwd: root,
+      })
       execFileSync('tar', ['-xf', 'old.tar'], { cwd: work })
       // Its launcher installs the Node and the packages of that version, which the upgrade has to replace too.
       execFileSync(join(work, 'shoal/shoal'), ['--help'], { stdio: 'pipe' })

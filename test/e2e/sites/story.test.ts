@@ -5,7 +5,6 @@
 import { deepEqual, equal, notDeepEqual, notEqual } from 'node:assert/strict'
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { isTied } from '../../../node/objects/pods/tie.ts'
 import { lineDrops, restartDaemons } from '../../bench/parts/uptime/faults.ts'
 import { oneHome } from '../../bench/parts/uptime/layouts.ts'
 import { lasting } from '../../bench/parts/uptime/scenarios.ts'
@@ -62,9 +61,7 @@ describe('e2e / sites / story', function () {
     const before = await containers()
     await updateSources(site.folder)
     await keepingAllRows(async () => {
-      // The released daemon serves Ingress itself, so its end interrupts visitors.
-      await site.downtime(() => restartDaemons(site))
-      await until('the database to need no lease', async () => (await site.pods()).some(isTied))
+      await restartDaemons(site)
       await site.deploy({})
     })
     deepEqual(await containers(), before)
