@@ -56,7 +56,7 @@ export class DashboardDesk {
     if (exchange.method !== 'GET' && exchange.method !== 'HEAD') return say(exchange, 405, 'The dashboard\'s files are only read.')
     if (path === '/dashboard/providers') return this.#providers(exchange)
     if (path === '/dashboard/sign-in' || path === '/dashboard/callback') return this.#signInAtProvider(exchange, path)
-    const file = this.#files.find(path === '/dashboard/' ? 'index.html' : path.slice('/dashboard/'.length))
+    const file = await this.#files.find(path === '/dashboard/' ? 'index.html' : path.slice('/dashboard/'.length))
     if (file === undefined) return say(exchange, 404, 'The dashboard has no such file.')
     const headers = { 'content-type': file.contentType, 'cache-control': 'no-cache', etag: file.etag, vary: 'Accept-Encoding' }
     if (exchange.headers['if-none-match'] === file.etag) return send(exchange, 304, headers)

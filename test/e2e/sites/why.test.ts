@@ -97,7 +97,7 @@ describe('e2e / why', function () {
   })
 
   it('the daemon serves the same explanations to the dashboard', async () => {
-    match(await cluster.kubectl.ok(['get', '--raw', '/dashboard/lib/why.js']), /^export const \{.*whyAll/m)
+    match(await cluster.kubectl.ok(['get', '--raw', '/dashboard/lib/why.js']), /export\{.*whyAll/)
   })
 
   it('all of them at once, each cause once', async () => {

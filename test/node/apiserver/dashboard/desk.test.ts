@@ -1,10 +1,8 @@
 // The dashboard's door on a real API server: files with their guards, sessions begun, shown and ended, and what a session's cookie
 // is refused for.
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
-import { globSync, mkdirSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
-import { transformSync } from 'esbuild'
-import { compacted, joined, linkedSource, plainSource, unindented } from '../../../../node/apiserver/dashboard/sources.ts'
+import { pageModules } from '../../../../node/apiserver/dashboard/sources.ts'
+import { gzipSync } from 'node:zlib'
 import { WebSocket } from 'ws'
 import { dashboardToken } from '../../../../node/control/dashboard-access.ts'
 import * as explanations from '../../../../node/why/for-pages.ts'
@@ -37,9 +35,9 @@ describe('apiserver / dashboard / desk', () => {
     ok(!/<script>|style=|onclick/.test(page.text))
     const module = await get('/dashboard/main.ts')
     equal(module.headers['content-type'], 'text/javascript; charset=utf-8')
-    match(module.text, /from '\/dashboard\/lib\/preact\.js'/)
+    match(module.text, /from"\/dashboard\/lib\/preact\.js"/)
     ok(!/import type \{|: JSX\.Element/.test(module.text))
-    match((await get('/dashboard/lib/hooks.js')).text, /from'\/dashboard\/lib\/preact\.js'/)
+    match((await get('/dashboard/lib/hooks.js')).text, /from"\/dashboard\/lib\/preact\.js"/)
     equal((await get('/dashboard/main.ts', { 'if-none-match': String(module.headers['etag']) })).status, 304)
   })
 
@@ -48,46 +46,17 @@ describe('apiserver / dashboard / desk', () => {
     equal((await get('/dashboard')).headers['location'], '/dashboard/')
   })
 
-  it('every script means the same without its blanks', () => {
-    const root = join(import.meta.dirname, '../../../../node')
-    const scripts = globSync(join(root, '{dashboard,why}/**/*.ts')).map(plainSource)
-    const parsed = (code: string): string => transformSync(code, { minifyWhitespace: true }).code
-    for (const script of scripts) equal(parsed(joined(compacted(script))), parsed(script))
-  })
-
   it('all scripts together are under 250 KiB gzipped', async () => {
-    const { PageFiles } = await import('../../../../node/apiserver/dashboard/files.ts')
-    const files = new PageFiles()
-    const seen = new Set<string>()
-    let sizeBytes = 0
-    const visit = (name: string): void => {
-      if (seen.has(name)) return
-      seen.add(name)
-      const file = files.find(name)
-      ok(file !== undefined, name)
-      sizeBytes += file.gzipped.length
-      for (const [, found = ''] of Buffer.from(file.bytes).toString().matchAll(/(?:\}\s*from\s*|import\()'([^']+)'/g)) visit(new URL(found, `https://x/dashboard/${name}`).pathname.slice('/dashboard/'.length))
-    }
-    visit('main.ts')
+    const modules = [...(await pageModules()).values()]
+    const sizeBytes = modules.reduce((sum, { text }) => sum + gzipSync(text, { level: 9 }).length, 0)
     ok(sizeBytes < 250 * 1024, String(sizeBytes))
   })
 
-  it('modules lose their indentation, but keep their lines and their texts', () => {
-    equal(unindented('f(\n  `a  b`,\n\n)'), 'f(\n`a  b`,\n\n)')
-    equal(unindented('f(`a:\n  b`)'), 'f(`a:\n  b`)')
-  })
-
-  it('a linked module has what its entry needs, under whatever name, and nothing else', async () => {
-    const folder = join(fixture.directory, 'linked')
-    mkdirSync(folder)
-    const sources = {
-      'entry.ts': "import { one as first, spare } from './parts.ts'\nexport { two } from './parts.ts'\nexport const sum = (): number => first() + 1\n",
-      'parts.ts': "const table = new Map<string, number>()\nexport const spare = 'left out'\ntable.set('one', 1)\nexport function one(): number {\n  return table.get('one') ?? 0\n}\nexport const two = 2\n",
-    }
-    for (const [name, text] of Object.entries(sources)) writeFileSync(join(folder, name), text)
-    const text = linkedSource(join(folder, 'entry.ts'))
-    const { sum, two } = await import(`data:text/javascript,${encodeURIComponent(text)}`)
-    deepEqual([sum(), two, text.includes('left out')], [2, 2, false])
+  it('the page preloads what it needs at once, and the large modules come later', async () => {
+    const { text } = await get('/dashboard/')
+    const preloaded = ['health.ts', 'lib/hooks.js', 'lib/why.js', 'lib/xterm.js'].filter((name) => text.includes(`"/dashboard/${name}"`))
+    deepEqual(preloaded, ['health.ts', 'lib/hooks.js'])
+    match((await get('/dashboard/lib/xterm.css')).text, /\.xterm/)
   })
 
   it('the explanations are one module, which exports what their source does and runs', async () => {
