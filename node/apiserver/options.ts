@@ -4,10 +4,10 @@ import type { OptionSpec } from '../base/options.ts'
 export const apiServerOptions = {
   apiPort: {
     name: 'api-port', type: 'integer', default: 6443, unit: 'port', least: 0, most: 65535,
-    help: 'TCP port of the Kubernetes API on this peer; 0 takes any free one. kubeconfigs name it, so all peers should use the same.',
+    help: 'The TCP port of the Kubernetes API on this node; 0 picks a free port. Kubeconfigs contain it, so use the same port on all nodes.',
   },
   defaultTolerationSeconds: {
     name: 'default-toleration-seconds', type: 'integer', default: 0, unit: 's', least: 0, most: 86_400,
-    help: 'How long Pods tolerate a dead node before they are replaced, unless they say it themselves. Kubernetes takes 300. With 0 they are replaced at once; with more, short failures move no Pods. A node that is not ready but alive is tolerated for at least 300 s.',
+    help: 'How long Pods stay on a dead node before they are replaced, unless they set their own toleration. Kubernetes uses 300. Raise it to keep Pods in place during short outages. A node that is running but not ready is tolerated for at least 300 s.',
   },
 } as const satisfies { readonly [key: string]: OptionSpec }

@@ -127,16 +127,13 @@ export function undoLines({ changes, steps, conflicts, left }: UndoView, isDone:
   )
   if (isDone) return ['Done:', ...steps.flatMap((step) => stepLines(step, true))]
   return [
-    ...[changes.length === 1 ? 'This takes back:' : `This takes back ${changes.length} changes:`, ...undone],
+    ...[changes.length === 1 ? 'This undoes:' : `This undoes ${changes.length} changes:`, ...undone],
     ...(steps.length === 0
       ? [
-          'There is nothing to do: everything is as it was, or the cluster makes it anew by itself. For earlier changes: shoal diff',
+          'There is nothing to do: everything is unchanged, or the cluster recreates it automatically. For earlier changes: shoal diff',
         ]
       : ['To do that:', ...steps.flatMap((step) => stepLines(step, false))]),
-    ...leftLines('These do not come back:', left),
-    ...leftLines(
-      'These stay as they are, because they were changed since (--force takes them back as well):',
-      conflicts,
-    ),
+    ...leftLines('These cannot be restored:', left),
+    ...leftLines('These are skipped because they were changed later (--force undoes them too):', conflicts),
   ]
 }

@@ -5,7 +5,7 @@ import { badArgument } from './errors.ts'
 import type { Flags } from './verb.ts'
 
 /** Of verbs that ask. */
-export const yesFlag = ['--yes', 'do not ask'] as const
+export const yesFlag = ['--yes', 'do not ask for confirmation'] as const
 /** Its value. */
 export type YesFlag = Flags<[typeof yesFlag]>
 
@@ -15,7 +15,7 @@ export async function confirmed(flags: YesFlag, command: string, word: string): 
   if (!process.stdin.isTTY) throw badArgument.make({ argument: command, expected: 'a terminal to confirm on, or --yes' })
   const terminal = createInterface({ input: process.stdin, output: process.stdout })
   try {
-    return (await terminal.question(`Type ${word} to go on: `)).trim() === word
+    return (await terminal.question(`Type ${word} to continue: `)).trim() === word
   } finally {
     terminal.close()
   }

@@ -181,3 +181,9 @@ export const flagUnsupported = defineError<{ flag: string; reason: string }>({
   remedy: 'Nothing was done. See `shoal <command> --help`.',
   exitStatus: 2,
 })
+
+export const needsClone = defineError<{ command: string }>({
+  code: 'SHOAL_NEEDS_CLONE',
+  message: ({ command }) => `\`shoal ${command}\` needs a clone of the repository, because its files are not installed`,
+  remedy: 'Clone the repository, and run the command there with `./shoal`.',
+})

@@ -12,7 +12,7 @@ import type { Flags } from './verb.ts'
 /** The flag that names the file. */
 export const passphraseFlag = [
   '--passphrase-file <file>',
-  'the passphrase is the first line of this file; without it you are asked',
+  'read the passphrase from the first line of this file instead of asking for it',
 ] as const
 
 /** The passphrase in the file that was named; undefined when none was. */
@@ -50,7 +50,7 @@ export async function askPassphrase(isNew: boolean): Promise<string> {
   if (!process.stdin.isTTY)
     throw badArgument.make({ argument: 'the passphrase', expected: 'a terminal to ask on, or --passphrase-file' })
   const first = await askHidden(isNew ? 'New passphrase: ' : 'Passphrase: ')
-  if (isNew && (await askHidden('The same again: ')) !== first)
+  if (isNew && (await askHidden('Repeat it: ')) !== first)
     throw badArgument.make({ argument: 'the passphrase', expected: 'the same one twice' })
   return first
 }

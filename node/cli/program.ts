@@ -72,7 +72,7 @@ function attach(parent: Command, verb: Verb, context: CliContext, finish: (statu
     const existing = command.commands.find((c) => c.name() === name)
     command = existing ?? command.command(name, verb.hidden === true && name === names.at(-1) ? { hidden: true } : {})
   }
-  command.description(verb.summary)
+  command.summary(verb.summary).description(verb.details === undefined ? verb.summary : `${verb.summary}\n\n${verb.details}`)
   for (const argument of words.filter((word) => /^[<[]/.test(word))) command.argument(argument)
   const flags = addFlags(command, verb.flags)
   const options = addOptions(command, verb.takesOptions === true ? context.options : [])
@@ -103,18 +103,17 @@ async function verbsFor([first]: readonly string[]): Promise<readonly VerbGroup[
 export async function runCli(argv: readonly string[], context: CliContext): Promise<number> {
   let status = 0
   const program = new Command('shoal')
-  program.description('Kubernetes without masters: every machine runs the same daemon.').enablePositionalOptions().exitOverride().showHelpAfterError('(see `shoal --help`)')
+  program.description('Kubernetes without masters: every node runs the same daemon.').enablePositionalOptions().exitOverride().showHelpAfterError('(see `shoal --help`)')
   program.configureOutput({ writeOut: (text) => context.out(text.trimEnd()), writeErr: (text) => context.err(text.trimEnd()), ...(context.columns === undefined ? {} : { getOutHelpWidth: () => context.columns ?? 0 }) })
-  program.version(`shoal ${ownVersion}`, '-V, --version', 'the version of this command')
-  for (const { title, verbs } of await verbsFor(argv)) {
+  program.version(`shoal ${ownVersion}`, '-V, --version', 'print the version')
+  for (const { title, verbs, parents = {} } of await verbsFor(argv)) {
     program.commandsGroup(`${title}:`)
     for (const verb of verbs) attach(program, verb, context, (s) => (status = s))
+    for (const [word, summary] of Object.entries(parents)) program.commands.find((command) => command.name() === word)?.description(summary)
   }
   program.helpCommand(true)
   // With their arguments the names would leave no room for the summaries.
   program.configureHelp({ subcommandTerm: (command) => command.name() })
-  // A first word without a verb of its own says in the list of commands which verbs it leads to.
-  for (const group of program.commands) if (group.commands.length > 0) group.summary(group.commands.map((verb) => `${group.name()} ${verb.name()}`).join(', '))
   try {
     await program.parseAsync(isDeepStrictEqual(argv, []) ? ['--help'] : withVerbFirst(argv), { from: 'user' })
     return status

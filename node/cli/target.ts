@@ -102,7 +102,7 @@ export function sayWhileWaiting({ err, isWatched }: Pick<CliContext, 'err' | 'is
   if (isWatched !== true) return () => undefined
   const startMs = performance.now()
   const say = (): void => {
-    err(`the daemon is at it, ${Math.round((performance.now() - startMs) / 1000)} s so far`)
+    err(`waiting for the daemon, ${Math.round((performance.now() - startMs) / 1000)} s so far`)
     timer = setTimeout(say, wordEveryMs)
   }
   let timer = setTimeout(say, firstWordMs)

@@ -70,7 +70,7 @@ export type Args<Usage extends string> =
 export type Action<Arguments, Values> = (context: CliContext, args: Arguments, flags: Values, options: GivenOptions) => Promise<number>
 
 /** Of verbs that can print for scripts. */
-export const jsonFlag = ['--json', 'as JSON'] as const
+export const jsonFlag = ['--json', 'print JSON'] as const
 /** Its value. */
 export type JsonFlag = Flags<[typeof jsonFlag]>
 
@@ -82,6 +82,8 @@ export interface Verb<Arguments = readonly string[], Values = object> {
   /** As in `token create <name>`: words, then arguments. */
   readonly usage: string
   readonly summary: string
+  /** Sentences that follow the summary in its own help, but not in the list of commands. */
+  readonly details?: string
   readonly flags: readonly Flag[]
   /** It changes a cluster, unless with --dry-run, and so names that cluster when it connects. */
   readonly changes?: boolean | ((flags: Values) => boolean)
@@ -118,6 +120,8 @@ export function givenFlags<Values>(flags: Values, keys: readonly (keyof Values &
 export interface VerbGroup {
   readonly title: string
   readonly verbs: readonly Verb[]
+  /** The summaries of first words that only lead to other verbs, such as `volume`. */
+  readonly parents?: { readonly [word: string]: string }
 }
 
 /** Whole seconds from a flag that has a number of seconds or a duration such as `1h30m`, within bounds. */

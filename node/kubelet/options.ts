@@ -16,7 +16,7 @@ export const kubeletOptions = {
       expected:
         'a list of sysctls below kernel.shm, kernel.msg, kernel.sem, fs.mqueue and net, with * at the end for all that begin so',
     },
-    help: 'Sysctls that Pods may set on this machine besides the safe ones, such as kernel.msg*,net.core.somaxconn. A Pod that sets another one fails with SysctlForbidden. Kubernetes calls them unsafe because one Pod may harm others with them.',
+    help: 'Unsafe sysctls that Pods may set on this node, such as kernel.msg*,net.core.somaxconn. A Pod that sets any other unsafe sysctl fails with SysctlForbidden. Unsafe sysctls let one Pod affect others.',
   },
   systemReserved: {
     name: 'system-reserved',
@@ -27,7 +27,7 @@ export const kubeletOptions = {
       pattern: new RegExp(`^(cpu|memory|ephemeral-storage|pid)=${amount}$`),
       expected: 'cpu, memory, ephemeral-storage or pid with an amount or a share, such as memory=512Mi or pid=10%',
     },
-    help: 'What Pods do not get of this machine, because the system and Shoal need it, such as memory=1Gi,cpu=500m,ephemeral-storage=5Gi,pid=2000. Unless named, 256Mi and 5% of memory are reserved (at most 2Gi), and a quarter of the process ids (at most 8192). Raise it if other programs run on the machine.',
+    help: 'The resources reserved for the system and Shoal, such as memory=1Gi,cpu=500m,ephemeral-storage=5Gi,pid=2000. The defaults are 256Mi plus 5% of memory (up to 2Gi), and a quarter of the process IDs (up to 8192). Raise them if the node runs other programs.',
   },
   evictionHard: {
     name: 'eviction-hard',
@@ -39,7 +39,7 @@ export const kubeletOptions = {
       expected:
         'memory.available, pid.available, nodefs.available, nodefs.inodesFree, imagefs.available or imagefs.inodesFree with < and an amount or a share, such as memory.available<200Mi',
     },
-    help: 'Pods are evicted when less than this is left, such as memory.available<200Mi,nodefs.available<15%; 0 turns a signal off. Unless named: 100Mi of memory, 1Gi and 100000 inodes of a disk, 2000 process ids; less on small machines. With more, Pods go sooner, and the machine has more time.',
+    help: 'The thresholds for evicting Pods, such as memory.available<200Mi,nodefs.available<15%; 0 disables a signal. The defaults are 100Mi of memory, 1Gi and 100000 inodes per disk, and 2000 process IDs, or less on small nodes. Higher thresholds evict Pods sooner and give the node more time to recover.',
   },
   evictionTransitionSeconds: {
     name: 'eviction-pressure-transition-seconds',
@@ -48,7 +48,7 @@ export const kubeletOptions = {
     unit: 's',
     least: 0,
     most: 86_400,
-    help: 'How long a Node keeps MemoryPressure, DiskPressure or PIDPressure after the shortage is over. With less it takes Pods again sooner, also the one that caused it.',
+    help: 'How long a node keeps MemoryPressure, DiskPressure or PIDPressure after the shortage ends. With a lower value it accepts Pods sooner, including the one that caused the shortage.',
   },
   podMaxPids: {
     name: 'pod-max-pids',
@@ -57,7 +57,7 @@ export const kubeletOptions = {
     unit: 'processes',
     least: -1,
     most: 4_194_304,
-    help: "Processes and threads that one Pod may have; beyond that it cannot start more. 0 is 30% of the machine's process ids, at most 16384; -1 is no limit of its own.",
+    help: "The maximum number of processes and threads per Pod. 0 means 30% of the node's process IDs, up to 16384; -1 means no limit per Pod.",
   },
   maxRestartDelaySeconds: {
     name: 'max-restart-delay-seconds',
@@ -66,7 +66,7 @@ export const kubeletOptions = {
     unit: 's',
     least: 1,
     most: 300,
-    help: 'The longest that a container which keeps crashing waits on this machine until it starts again (CrashLoopBackOff). With less it is back sooner once the cause is gone, and costs more until then.',
+    help: 'The maximum delay before a crashing container is restarted (CrashLoopBackOff). A lower value recovers sooner once the cause is fixed, but uses more resources until then.',
   },
   logRetentionHours: {
     name: 'log-retention-hours',
@@ -75,7 +75,7 @@ export const kubeletOptions = {
     unit: 'h',
     least: 0,
     most: 8_760,
-    help: 'How long this machine keeps the logs of deleted Pods and restarted containers for `shoal logs --since`. 0 keeps none, and deletes those that it has.',
+    help: 'How long this node keeps the logs of deleted Pods and restarted containers for `shoal logs --since`. 0 disables this and deletes the stored logs.',
   },
   logRetentionMib: {
     name: 'log-retention-mib',
@@ -84,7 +84,7 @@ export const kubeletOptions = {
     unit: 'MiB',
     least: 1,
     most: 1_048_576,
-    help: 'The disk space for the compressed logs of deleted Pods and restarted containers. Beyond it, the workload that takes the most loses its oldest logs.',
+    help: 'The disk space for the compressed logs of deleted Pods and restarted containers. When it is full, the workload that uses the most space loses its oldest logs.',
   },
   unusedImageSeconds: {
     name: 'unused-image-seconds',
@@ -93,6 +93,6 @@ export const kubeletOptions = {
     unit: 's',
     least: 1,
     most: 31_536_000,
-    help: 'How long this machine keeps an image of `shoal deploy` that no workload and no revision names any more; at most ten minutes while its disk is nearly full. With more, `shoal undo` can bring back older workloads with their images; with less, the disk is free sooner.',
+    help: 'How long this node keeps an image from `shoal deploy` that no workload or revision uses; at most ten minutes if the disk is nearly full. A higher value lets `shoal undo` restore older workloads with their images, but uses more disk space.',
   },
 } as const satisfies { readonly [key: string]: OptionSpec }

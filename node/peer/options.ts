@@ -9,7 +9,7 @@ export const peerOptions = {
     type: 'list',
     value: 'multiaddrs',
     default: ['/ip4/0.0.0.0/tcp/7447'],
-    help: 'Multiaddrs on which to listen for other peers. Fewer addresses keep other networks out; other peers must reach one of them.',
+    help: 'The multiaddrs on which to listen for other nodes. Restrict them to keep other networks out. Other nodes must be able to reach at least one.',
   },
   voters: {
     name: 'voters',
@@ -18,7 +18,7 @@ export const peerOptions = {
     unit: 'peers',
     least: 1,
     most: 7,
-    help: 'Highest number of voters that Shoal chooses. With more voters the cluster survives more losses at once, and each write waits for more disks.',
+    help: 'The maximum number of voters. With more voters the cluster survives more simultaneous failures, but each write waits for more disks.',
   },
   holders: {
     name: 'holders',
@@ -45,7 +45,7 @@ export const peerOptions = {
     type: 'string',
     value: 'zone',
     default: '',
-    help: 'Failure domain of this machine (topology.kubernetes.io/zone). Voters and Pods are spread over zones. Empty: with WireGuard, the machines of one LAN form a zone.',
+    help: 'The failure domain of this node (topology.kubernetes.io/zone). Voters and Pods are spread across zones. By default, with WireGuard, the nodes in one LAN form a zone.',
   },
   featureLevel: {
     name: 'feature-level',

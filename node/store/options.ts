@@ -9,6 +9,6 @@ export const storeOptions = {
     unit: 'MiB',
     least: 0,
     most: 1_048_576,
-    help: 'What the journal of changes may take on this disk; the oldest changes go first. With more, `shoal diff` and `shoal undo` reach further back: `shoal status` says how far. With 0 this peer keeps no journal, and deletes the one that it has.',
+    help: "The disk space for the journal of changes; the oldest are deleted first. It limits how far back `shoal diff` and `shoal undo` reach, which `shoal status` shows. 0 disables and deletes this node's journal.",
   },
 } as const satisfies { readonly [key: string]: OptionSpec }

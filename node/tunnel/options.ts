@@ -11,35 +11,35 @@ export const networkOptions = {
     type: 'string',
     value: 'kind',
     default: '',
-    help: 'Of a new cluster: `wireguard`, the default, encrypts all traffic between machines and works through NAT. `vxlan` does neither, and is for a trusted LAN.',
+    help: 'The network of a new cluster. `wireguard`, the default, encrypts all traffic between nodes and works through NAT. `vxlan` does neither, so use it only in a trusted LAN.',
   },
   podRange: {
     name: 'pod-range',
     type: 'string',
     value: 'cidr',
     default: '',
-    help: `Of a new cluster: the addresses of Pods, from /8 to /22. Each machine takes a /24. Empty takes ${pods}.`,
+    help: `The Pod address range of a new cluster, from /8 to /22. Each node uses a /24. Defaults to ${pods}.`,
   },
   serviceRange: {
     name: 'service-range',
     type: 'string',
     value: 'cidr',
     default: '',
-    help: `Of a new cluster: the addresses of Services, from /12 to /24. The first is that of the API, the tenth that of DNS. Empty takes ${services}.`,
+    help: `The Service address range of a new cluster, from /12 to /24. The API uses its first address and DNS its tenth. Defaults to ${services}.`,
   },
   nodePorts: {
     name: 'node-ports',
     type: 'string',
     value: 'first-last',
     default: '',
-    help: `Of a new cluster: the ports that Services may have on every machine. Empty takes ${nodePorts.first}-${nodePorts.last}.`,
+    help: `The node port range of a new cluster. Defaults to ${nodePorts.first}-${nodePorts.last}.`,
   },
   tunnelRange: {
     name: 'tunnel-range',
     type: 'string',
     value: 'cidr',
     default: '',
-    help: `Of a new cluster: the addresses of machines in the tunnel, from /16 to /24. Each machine takes two. Empty takes ${defaultTunnelRange}.`,
+    help: `The tunnel address range of a new cluster, from /16 to /24. Each node uses two addresses. Defaults to ${defaultTunnelRange}.`,
   },
 } as const satisfies { readonly [key: string]: OptionSpec }
 
@@ -48,6 +48,6 @@ export const tunnelOptions = {
     name: 'map-port',
     type: 'flag',
     default: true,
-    help: "If another machine is reached only through a relay, ask this machine's router by NAT-PMP or UPnP to forward WireGuard's UDP port.",
+    help: "Ask the router to forward WireGuard's UDP port, using NAT-PMP or UPnP, if another node is reachable only through a relay.",
   },
 } as const satisfies { readonly [key: string]: OptionSpec }

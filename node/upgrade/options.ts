@@ -12,7 +12,7 @@ export const rebootOptions = {
     name: 'reboot-when-required',
     type: 'flag',
     default: false,
-    help: 'This machine reboots when its system asks for that (/run/reboot-required), in turns with the others. Only where Shoal is installed and systemd runs it.',
+    help: 'Reboot this node when the system requires it (/run/reboot-required), taking turns with the other nodes. Shoal must be installed as a systemd service.',
   },
   rebootWindow: {
     name: 'reboot-window',
@@ -23,6 +23,6 @@ export const rebootOptions = {
       pattern: windowPattern,
       expected: 'a list of times such as 03:00-05:00, Sun 03:00-05:00 or Mon-Fri 22:00-06:00',
     },
-    help: "When such a turn may begin, in this machine's time zone: 03:00-05:00, or Sat-Sun 03:00-05:00; several are separated by commas. Empty: at any time.",
+    help: "When an automatic reboot may start, in this node's time zone, such as 03:00-05:00 or Sat-Sun 03:00-05:00. Separate several windows with commas. Defaults to any time.",
   },
 } as const satisfies { readonly [key: string]: OptionSpec }

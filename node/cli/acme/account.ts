@@ -100,6 +100,6 @@ export async function ensureAccount(
     return setUpAccount(context, client, { email: flags.email, agreeTerms: flags.agreeTerms })
   if (settings.email !== flags.email)
     context.err(
-      'The cluster has an account for certificates already, with another address. `shoal acme setup --email` changes it.',
+      'The cluster already has an ACME account with a different address. `shoal acme setup --email` changes it.',
     )
 }

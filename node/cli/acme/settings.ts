@@ -10,24 +10,31 @@ import { type CliContext, flagName, type Flags } from '../verb.ts'
 
 /** Of every verb that can make the account. */
 export const accountFlags = [
-  ['--email <address>', 'get certificates by ACME; the certificate authority can reach you at this address'],
-  ['--agree-terms', 'agree to the terms of the certificate authority without being asked'],
+  ['--email <address>', 'enable ACME certificates, with this contact address for the certificate authority'],
+  ['--agree-terms', "accept the certificate authority's terms of service without being asked"],
 ] as const
 
 /** Of `acme setup` alone. Each can also be a variable: SHOAL_ACME_DIRECTORY for --directory. */
 export const authorityFlags = [
   [
     '--directory <url>',
-    "the authority's ACME directory, or `staging` for Let's Encrypt's test (default: Let's Encrypt)",
+    "the ACME directory URL, or `staging` for Let's Encrypt's staging environment (default: Let's Encrypt)",
   ],
-  ['--ca <file>', "PEM of who signed the authority's own HTTPS certificate, if it is a private one"],
-  ['--profile <name>', "the authority's name for a kind of certificate, such as shortlived"],
-  ['--eab-key-id <id>', 'external account binding, which some authorities ask for'],
-  ['--eab-hmac-key <key>', 'its key; SHOAL_ACME_EAB_HMAC_KEY keeps it out of the list of processes'],
-  ['--dns-server <address>', "ask this server where names lead, not the peers' own; may be repeated", 'repeatable'],
+  ['--ca <file>', 'the CA certificate of the ACME server in PEM, if it uses a private CA'],
+  ['--profile <name>', 'the certificate profile to request, such as shortlived'],
+  ['--eab-key-id <id>', 'the key ID for external account binding, which some authorities require'],
+  [
+    '--eab-hmac-key <key>',
+    'the key for external account binding; use SHOAL_ACME_EAB_HMAC_KEY to keep it out of the process list',
+  ],
+  [
+    '--dns-server <address>',
+    "resolve host names with this server instead of the nodes' resolvers; may be repeated",
+    'repeatable',
+  ],
   [
     '--public-address <address>',
-    'an address or name that leads to the cluster, though not from inside; may be repeated',
+    'a public address or name of the cluster that the nodes cannot reach themselves; may be repeated',
     'repeatable',
   ],
 ] as const

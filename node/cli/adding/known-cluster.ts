@@ -65,5 +65,5 @@ export async function chooseContext(choice: Choice): Promise<string | undefined>
     say(`making a new cluster; to join that of your kubeconfig instead, pass --context ${name}`)
     return undefined
   }
-  return (await confirm(`Join your cluster ${name} (${server})? "no" makes a new one.`)) ? name : undefined
+  return (await confirm(`Join your cluster ${name} (${server})? "no" creates a new one.`)) ? name : undefined
 }

@@ -94,7 +94,7 @@ async function optionsAfter(
   const last = flags.host === undefined ? hostFlagsIn(live) : undefined
   if (last === undefined) return { ...converting, claims, served }
   const kept = { hosts: last.hosts, port: converting.port ?? last.port }
-  say(`with ${hostFlagsText(kept)}, as last time; --no-host ends that`)
+  say(`with ${hostFlagsText(kept)}, as last time; --no-host removes it`)
   return { ...converting, ...kept, claims, served }
 }
 

@@ -5,19 +5,26 @@ import { clusterFlags } from '../remote/flags.ts'
 import type { Flags } from '../verb.ts'
 
 /** Names a deployed project. */
-export const projectNameFlag = ['-p, --project-name <name>', 'the project (default: the one of this folder)'] as const
+export const projectNameFlag = [
+  '-p, --project-name <name>',
+  "the name of the project (default: this folder's project)",
+] as const
 
 /** The files that describe a project. */
 export const fileFlags = [
   [
     '-f, --file <file>',
-    'a compose file; later ones override earlier ones (default: compose.yaml and its override file)',
+    'a Compose file; later files override earlier ones (default: compose.yaml and its override file)',
     'repeatable',
   ],
-  ['--env-file <file>', 'variables for the compose files, in place of .env; may be repeated', 'repeatable'],
+  [
+    '--env-file <file>',
+    'read variables for the Compose files from this file instead of .env; may be repeated',
+    'repeatable',
+  ],
 ] as const
 
-const timeoutFlag = ['--timeout <seconds>', 'how long a service may take to get ready (default 300)'] as const
+const timeoutFlag = ['--timeout <seconds>', 'how long to wait for a service to become ready (default: 300)'] as const
 
 /** The flags by which a command finds a deployed project and its cluster. */
 export const projectFlags = [projectNameFlag, ...fileFlags, ...clusterFlags] as const
@@ -28,32 +35,35 @@ export type ProjectFlags = Flags<typeof projectFlags>
 export const deployFlags = [
   [
     '--host <name>',
-    'serve it under this host name; as SERVICE=NAME if there are several; may be repeated (default: as last time)',
+    'serve the project at this host name; use SERVICE=NAME if it has several services; may be repeated (default: as in the last deployment)',
     'repeatable',
   ],
-  ['--no-host', 'forget the --host of earlier deployments'],
-  ['--port <n>', 'the port on which the container answers'],
+  ['--no-host', 'remove the --host of earlier deployments'],
+  ['--port <n>', 'the port that the container listens on'],
   ...accountFlags,
   [
     '-e, --env <name=value>',
-    "a variable for every container; a name alone takes the shell's value; may be repeated",
+    "set a variable in every container; a name alone uses your shell's value; may be repeated",
     'repeatable',
   ],
   ...fileFlags,
   ['--profile <name>', 'also deploy the services of this profile; may be repeated', 'repeatable'],
   [
     '-p, --project-name <name>',
-    'of the project and its namespace (default: `name` in the file, else that of the folder or image)',
+    'the name of the project and its namespace (default: `name` in the file, or the name of the folder or image)',
   ],
-  ['--dry-run', 'print the objects as YAML; it needs no cluster and builds nothing'],
+  ['--dry-run', 'print the objects as YAML, without building or connecting to a cluster'],
   ['--diff', 'build, and show what would change in the cluster, without the values of secrets'],
-  ['--pull', 'run the newest image of each tag, in place of the one that is deployed'],
+  ['--pull', 'pull the newest image for each tag instead of keeping the deployed one'],
   ['--with-registry-auth', 'store your `docker login` in the cluster for private images, without asking'],
-  ['--no-deps', 'with services: deploy neither the Jobs they wait for nor their missing dependencies'],
+  ['--no-deps', 'deploy only the named services, without their Jobs or missing dependencies'],
   timeoutFlag,
-  ['--no-rollback', 'leave a deployment that fails as it is'],
-  ['--verbose', 'show what the builder writes'],
-  ['--yes', 'do not ask if the origin, the flags, the storage or all services differ from last time'],
+  ['--no-rollback', 'do not roll back if the deployment fails'],
+  ['--verbose', 'show the build output'],
+  [
+    '--yes',
+    'do not ask for confirmation if the origin, flags, storage or all services differ from the last deployment',
+  ],
   ...clusterFlags,
 ] as const
 /** Their values. */
@@ -73,7 +83,7 @@ export type UndeployFlags = Flags<typeof undeployFlags>
 export const rollbackFlags = [
   ['--no-jobs', 'do not run the Jobs of that revision that write to volumes'],
   timeoutFlag,
-  ['--yes', 'go on even if that revision mounts other volumes'],
+  ['--yes', 'continue even if that revision mounts different volumes'],
   ...projectFlags,
 ] as const
 /** Their values. */

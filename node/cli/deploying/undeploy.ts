@@ -33,7 +33,7 @@ export async function runUndeploy(
     }
     if (doomed.length > 0) {
       context.err(
-        `These volumes will be deleted with their data: ${doomed.join(', ')}. \`shoal undo\` brings it back only while the disks have room to keep it.`,
+        `These volumes will be deleted with their data: ${doomed.join(', ')}. \`shoal undo\` can restore it only while the disks have space to keep it.`,
       )
       if (!(await confirmed(flags, 'undeploy --volumes', namespace))) return 1
     }

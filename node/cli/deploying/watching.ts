@@ -22,7 +22,7 @@ export async function untilInterrupted<T>({ say }: Connection, work: (signal: Ab
   const forget = (): void => void process.off('SIGINT', interrupt).off('SIGTERM', interrupt)
   const interrupt = (): void => {
     forget()
-    say('interrupted; once more ends the command at once')
+    say('interrupted; press Ctrl-C again to exit immediately')
     interruption.abort()
   }
   process.on('SIGINT', interrupt).on('SIGTERM', interrupt)

@@ -9,11 +9,11 @@ import type { LineChange } from './line.ts'
 export const faultFlags = [
   [
     '--to <where>',
-    'move: into the network of that machine, into a new home with such a router (see `shoal up --help`), or to public',
+    "for move: another node's network, a new network behind this type of router (see `shoal up --help`), or public",
   ],
-  ['--mtu <bytes>', 'line: drop longer packets and fragments, without ICMP; 1500 ends that'],
-  ['--loss <percent>', 'line: lose packets, each way'],
-  ['--delay <ms>', 'line: delay packets, each way'],
+  ['--mtu <bytes>', 'for line: drop larger packets and fragments without ICMP; 1500 resets it'],
+  ['--loss <percent>', 'for line: the packet loss in each direction'],
+  ['--delay <ms>', 'for line: the delay in each direction'],
 ] as const
 /** Their values. */
 export type FaultFlags = Flags<typeof faultFlags>

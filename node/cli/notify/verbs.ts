@@ -10,7 +10,8 @@ const commands = (): Promise<typeof import('./receivers.ts')> => import('./recei
 export const notifyVerbs: readonly Verb[] = [
   defineVerb({
     usage: 'notify add <url>',
-    summary: 'send lasting problems to ntfy, mail, Slack, Discord or a webhook; with - the URL is read from stdin',
+    summary:
+      'report persistent problems to ntfy, mail, Slack, Discord or a webhook; - reads the URL from standard input',
     changes: true,
     flags: notifyAddFlags,
     examples: [
@@ -22,21 +23,21 @@ export const notifyVerbs: readonly Verb[] = [
   }),
   defineVerb({
     usage: 'notify list',
-    summary: 'the receivers of notifications, and whether they work',
+    summary: 'list the receivers and their delivery status',
     flags: [jsonFlag, ...clusterFlags],
     examples: ['shoal notify list'],
     run: usingClient(async (call) => (await commands()).list(call)),
   }),
   defineVerb({
     usage: 'notify test [name]',
-    summary: 'have the cluster send a test message to one receiver, or to all',
+    summary: 'send a test message to one receiver or to all',
     flags: clusterFlags,
     examples: ['shoal notify test'],
     run: usingClient(async (call) => (await commands()).test(call)),
   }),
   defineVerb({
     usage: 'notify silence <duration> [name]',
-    summary: 'send no messages for a time, to one receiver or to all; `off` ends the silence',
+    summary: 'pause messages to one receiver or to all; `off` resumes them',
     changes: true,
     flags: clusterFlags,
     examples: ['shoal notify silence 2h', 'shoal notify silence off'],
@@ -44,7 +45,7 @@ export const notifyVerbs: readonly Verb[] = [
   }),
   defineVerb({
     usage: 'notify remove <name>',
-    summary: 'remove a receiver of notifications',
+    summary: 'remove a receiver',
     changes: true,
     flags: clusterFlags,
     examples: ['shoal notify remove ntfy'],

@@ -11,13 +11,13 @@ export type IndexFlag = Flags<[typeof indexFlag]>
 
 const commandFlags = [
   ['-d, --detach', 'run the command in the background'],
-  ['-e, --env <name=value>', "set a variable; a name alone takes the shell's value; may be repeated", 'repeatable'],
+  ['-e, --env <name=value>', "set a variable; a name alone uses your shell's value; may be repeated", 'repeatable'],
   ['-u, --user <user>', 'run as this user, by name or as UID[:GID]'],
   ['-w, --workdir <folder>', 'run in this folder'],
   ['-T, --no-tty', 'allocate no terminal (default if input or output is redirected)'],
   ['--no-TTY', 'the same as --no-tty'],
   ['-t', 'fail if there is no terminal'],
-  ['-i, --interactive', 'pass standard input on (default)'],
+  ['-i, --interactive', 'forward standard input (default)'],
   ['--no-interactive', 'do not read standard input'],
 ] as const
 /** What `shoal exec` and `shoal run` share. */
@@ -36,7 +36,7 @@ function refusePort(name: string): void {
 
 /** The flags of `shoal run`. */
 export const runFlags = [
-  ['--rm', 'remove the container when it ends (default: after an hour)'],
+  ['--rm', 'remove the container when it exits (default: after an hour)'],
   ...commandFlags,
   ['--entrypoint <command>', "replace the image's entrypoint"],
   ['--env-from-file <file>', 'set the variables of this file; may be repeated', 'repeatable'],
@@ -68,7 +68,7 @@ export type CopyFlags = Flags<typeof copyFlags>
 
 /** The flags of `shoal port-forward`. */
 export const portForwardFlags = [
-  ['--address <address>', 'the local address to listen on (default 127.0.0.1)'],
+  ['--address <address>', 'the local address to listen on (default: 127.0.0.1)'],
   indexFlag,
   ...projectFlags,
 ] as const
@@ -80,7 +80,7 @@ const formatFlag = ['--format <format>', 'table or json (default: table)'] as co
 /** The flags of `shoal ls`. */
 export const lsFlags = [
   ['-a, --all', 'include projects that were undeployed and still have a namespace'],
-  ['--filter <name=text>', 'only projects whose name contains the text', 'repeatable'],
+  ['--filter <name=text>', 'list only projects whose name contains the text', 'repeatable'],
   formatFlag,
   ['-q, --quiet', 'print only the names'],
   ...clusterFlags,
@@ -90,10 +90,10 @@ export type LsFlags = Flags<typeof lsFlags>
 
 /** The flags of `shoal ps`. */
 export const psFlags = [
-  ['-a, --all', 'include containers that have ended'],
+  ['-a, --all', 'include containers that have exited'],
   [
     '--status <state>',
-    'only those that are created, running, restarting, removing, exited, dead or scheduled; may be repeated',
+    'list only containers that are created, running, restarting, removing, exited, dead or scheduled; may be repeated',
     'repeatable',
   ],
   ['--filter <status=state>', 'the same as --status', 'repeatable'],
@@ -107,9 +107,15 @@ export const psFlags = [
 export type PsFlags = Flags<typeof psFlags>
 
 /** Of the commands that stop, start or scale services. */
-export const changeFlags = [['--dry-run', 'only say which services would change'], ...projectFlags] as const
+export const changeFlags = [
+  ['--dry-run', 'show which services would change, without changing them'],
+  ...projectFlags,
+] as const
 /** Of those that start containers. */
-export const waitFlag = ['--wait-timeout <seconds>', 'how long a service may take to get ready (default 300)'] as const
+export const waitFlag = [
+  '--wait-timeout <seconds>',
+  'how long to wait for a service to become ready (default: 300)',
+] as const
 /** Of those that stop containers. */
 export const graceFlag = [
   '-t, --timeout <seconds>',
@@ -127,11 +133,11 @@ export const restartFlags = [
 export type RestartFlags = Flags<typeof restartFlags>
 
 const serviceFlags = [
-  ['--since <time>', 'lines since then, such as 12h or 2026-01-31T14:05, also of Pods that are gone'],
-  ['--until <time>', 'only lines before then'],
+  ['--since <time>', 'show lines since this time, such as 12h or 2026-01-31T14:05, including those of deleted Pods'],
+  ['--until <time>', 'show only lines before this time'],
   ['-t, --timestamps', 'show the time of each line'],
-  ['--index <n>', 'only this replica, counted from 1 in the order of `shoal ps`'],
-  ['--no-log-prefix', 'leave out the name of the Pod'],
+  ['--index <n>', 'show only this replica, counted from 1 in the order of `shoal ps`'],
+  ['--no-log-prefix', 'omit the name of the Pod'],
   ['--no-color', 'do not colour the names'],
   projectNameFlag,
   // Here -f means --follow.
@@ -142,13 +148,13 @@ const serviceFlags = [
 
 /** The flags of `shoal logs`. */
 export const logsFlags = [
-  ['-f, --follow', 'go on with new lines, also across restarts and deployments'],
-  ['-n, --tail <n>', 'how many of the last lines (default: all of each container, 200 of a daemon)'],
+  ['-f, --follow', 'stream new lines, across restarts and deployments'],
+  ['-n, --tail <n>', 'the number of recent lines to show (default: all for a container, 200 for a daemon)'],
   ['--lines <n>', 'the same as --tail'],
   ...serviceFlags,
-  ['--json', "a daemon's lines as it wrote them"],
-  ['--peer <n>', 'the daemon of which peer of `shoal up` (default 1)'],
-  ['--home <folder>', 'of `shoal up`'],
+  ['--json', "print the daemon's log as raw JSON"],
+  ['--peer <n>', 'show the daemon log of this node of `shoal up` (default: 1)'],
+  ['--home <folder>', 'the folder of the local cluster from `shoal up`'],
 ] as const
 /** Their values. */
 export type LogsFlags = Flags<typeof logsFlags>

@@ -11,9 +11,13 @@ export const addressFlag = [
 /** The flags of `shoal user add`. */
 export const userAddFlags = [
   ['--role <name>', 'view, edit, admin, cluster-admin, or a role of your own', 'repeatable'],
-  ['-n, --namespace <name>', 'where the role holds; may be repeated (default: in the whole cluster)', 'repeatable'],
-  ['--for <time>', 'how long it lasts, such as 8h or 12w; at most a year (default: 30d)'],
-  ['--group <name>', 'a group that the person is in, for bindings of your own; may be repeated', 'repeatable'],
+  [
+    '-n, --namespace <name>',
+    'grant the role in this namespace; may be repeated (default: the whole cluster)',
+    'repeatable',
+  ],
+  ['--for <time>', 'the lifetime of the kubeconfig, such as 8h or 12w, up to a year (default: 30d)'],
+  ['--group <name>', 'add the user to this group, for your own role bindings; may be repeated', 'repeatable'],
   addressFlag,
   ...clusterFlags,
 ] as const
@@ -21,11 +25,11 @@ export const userAddFlags = [
 export type UserAddFlags = Flags<typeof userAddFlags>
 
 const clientFlags = [
-  ['--issuer <url>', "the provider's address, exactly as its tokens name it"],
-  ['--client-id <id>', "the cluster's client at the provider"],
+  ['--issuer <url>', "the provider's issuer URL, exactly as it appears in its tokens"],
+  ['--client-id <id>', "the cluster's client ID at the provider"],
   [
     '--scopes <list>',
-    'what a sign-in asks for (default: email, profile, groups and offline_access, if the provider offers them)',
+    'the scopes to request (default: email, profile, groups and offline_access, if the provider offers them)',
   ],
 ] as const
 
@@ -33,9 +37,9 @@ const clientFlags = [
 export const oidcSetupFlags = [
   ...clientFlags,
   ['--client-secret-file <file>', "the client's secret, if it has one; - reads standard input, '' removes it"],
-  ['--ca <file>', "PEM of who signed the provider's certificate, if that is a private authority"],
-  ['--username-claim <name>', 'the claim that names the user, who gets the prefix oidc: (default: email)'],
-  ['--groups-claim <name>', 'the claim that names the groups, which get the same prefix (default: groups)'],
+  ['--ca <file>', "the provider's CA certificate in PEM, if it uses a private CA"],
+  ['--username-claim <name>', 'the claim with the user name, which gets the prefix oidc: (default: email)'],
+  ['--groups-claim <name>', 'the claim with the groups, which get the same prefix (default: groups)'],
   ...clusterFlags,
 ] as const
 /** Their values. */
@@ -43,10 +47,13 @@ export type OidcSetupFlags = Flags<typeof oidcSetupFlags>
 
 /** The flags of `shoal oidc kubeconfig`. */
 export const oidcKubeconfigFlags = [
-  ['--issuer <url>', 'which provider (default: the first)'],
-  ['-n, --namespace <name>', 'in which kubectl begins'],
-  ['--kubelogin', 'for people who have kubelogin and not the command shoal'],
-  ['--merge', "add it to kubectl's own file and make it current"],
+  ['--issuer <url>', 'the provider to use (default: the first)'],
+  ['-n, --namespace <name>', 'the default namespace of the kubeconfig'],
+  ['--kubelogin', 'sign in with kubelogin instead of shoal'],
+  [
+    '--merge',
+    'merge it into your kubeconfig (the first file in KUBECONFIG, or ~/.kube/config) and switch to its context',
+  ],
   addressFlag,
   ...clusterFlags,
 ] as const
@@ -56,16 +63,16 @@ export type OidcKubeconfigFlags = Flags<typeof oidcKubeconfigFlags>
 /** The flags of `shoal oidc token`. */
 export const oidcTokenFlags = [
   ...clientFlags,
-  ['--ca-data <base64>', "PEM of who signed the provider's certificate"],
+  ['--ca-data <base64>', "the provider's CA certificate in PEM"],
   ['--via-cluster', "get the token through the cluster, which has the client's secret"],
-  ['--port <number>', 'of this machine, to which the browser comes back (default: 8000, or else 18000)'],
+  ['--port <number>', "the local port for the browser's redirect (default: 8000, or 18000 if that is in use)"],
 ] as const
 /** Their values. */
 export type OidcTokenFlags = Flags<typeof oidcTokenFlags>
 
 /** The flags of `shoal audit setup`. */
 export const auditSetupFlags = [
-  ['--megabytes <n>', "room on each peer's disk; the oldest events give way (default: 100)"],
+  ['--megabytes <n>', 'the disk space to use on each node; the oldest events are deleted first (default: 100)'],
   ...clusterFlags,
 ] as const
 /** Their values. */
@@ -73,18 +80,18 @@ export type AuditSetupFlags = Flags<typeof auditSetupFlags>
 
 /** The flags of `shoal audit log`. */
 export const auditLogFlags = [
-  ['--since <time>', 'how long ago (90m, 2d) or when (14:05, 2026-01-31)'],
-  ['--until <time>', 'the same for the end'],
-  ['--tail <n>', 'only the last so many (default: 50, and all with --since)'],
-  ['--user <name>', 'who asked, or as whom'],
-  ['--verb <verb>', 'such as create, delete or list'],
-  ['-n, --namespace <name>', 'default: all'],
-  ['--resource <name>', 'in the plural, such as secrets or pods/exec'],
-  ['--name <name>', 'of the object'],
-  ['--id <id>', 'the Audit-ID of one request'],
-  ['--failed', 'only what was refused or went wrong'],
-  ['-f, --follow', 'go on with new events'],
-  ['--json', 'whole events of audit.k8s.io/v1, one a line'],
+  ['--since <time>', 'show requests since a duration ago (90m, 2d) or a time (14:05, 2026-01-31)'],
+  ['--until <time>', 'show only requests before this time, in the same formats'],
+  ['--tail <n>', 'the number of recent events to show (default: 50, or all with --since)'],
+  ['--user <name>', 'filter by user or impersonated user'],
+  ['--verb <verb>', 'filter by verb, such as create, delete or list'],
+  ['-n, --namespace <name>', 'filter by namespace (default: all)'],
+  ['--resource <name>', 'filter by resource, such as secrets or pods/exec'],
+  ['--name <name>', 'filter by object name'],
+  ['--id <id>', 'show the request with this Audit-ID'],
+  ['--failed', 'show only denied or failed requests'],
+  ['-f, --follow', 'stream new events'],
+  ['--json', 'print complete audit.k8s.io/v1 events, one per line'],
   ...clusterFlags,
 ] as const
 /** Their values. */

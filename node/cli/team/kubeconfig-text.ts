@@ -26,7 +26,7 @@ export function addressFor(
     const isLocal = /^(localhost|127\.[\d.]+|\[::1\])$/.test(URL.parse(access.server)?.hostname ?? '')
     if (isLocal)
       err(
-        `The kubeconfig names ${access.server}, which leads to the cluster on this machine only. --address names another.`,
+        `The kubeconfig names ${access.server}, which works only on this machine. Use --address to set another address.`,
       )
     return access.server
   }

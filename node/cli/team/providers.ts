@@ -191,7 +191,7 @@ export async function showConfiguration(context: CliContext, { client }: Connect
 export async function removeProviders(context: CliContext, { client }: Connection): Promise<void> {
   if (!(await removeSetting(client, settingName))) throw noProvider.make({})
   await removeClientSecrets(client)
-  context.out('The cluster believes no OpenID provider any more. `shoal undo` brings the configuration back.')
+  context.out('All OpenID providers are removed. `shoal undo` restores the configuration.')
 }
 
 /** `shoal` finds the usual scopes by itself; kubelogin must be told. */

@@ -188,7 +188,7 @@ export async function revokeUser(context: CliContext, connection: Connection, na
   const isOwn = (one: JsonObject): boolean => connection.access.token?.split('.')[1] === one['id']
   for (const one of found.toSorted((a, b) => Number(isOwn(a)) - Number(isOwn(b)))) {
     await revoke(connection, stringIn(one, 'id'))
-    context.out(`The kubeconfig ${stringIn(one, 'id')} of ${stringIn(one, 'user')} counts no more.`)
+    context.out(`The kubeconfig ${stringIn(one, 'id')} of ${stringIn(one, 'user')} is revoked.`)
   }
   if (!found.some(isOwn)) await tidyBindings(connection)
 }

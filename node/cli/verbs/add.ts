@@ -23,7 +23,9 @@ function passwordAsker(): AskPassword {
   let lastHost = ''
   return async (host) => {
     const offersLast = lastHost !== '' && lastHost !== host
-    const typed = await askHidden(`Password of sudo on ${host}${offersLast ? ` (Enter: as on ${lastHost})` : ''}: `)
+    const typed = await askHidden(
+      `Password for sudo on ${host}${offersLast ? ` (Enter: same as on ${lastHost})` : ''}: `,
+    )
     if (typed !== '' || !offersLast) last = typed
     lastHost = host
     return last
@@ -70,11 +72,11 @@ async function inTemporaryFolder(work: (folder: string) => Promise<void>): Promi
 /** `shoal add`. */
 export const addVerb = defineVerb({
   usage: 'add <hosts...>',
-  summary: 'install Shoal on machines over ssh and join them to a cluster; without one, the first makes it',
+  summary: 'install Shoal on machines over SSH, and create a cluster or add them to one',
   flags: [
     [
       '--via <host>',
-      'a full peer of the cluster to join (default: one among the hosts, else this machine if it is one)',
+      'a full peer of the cluster to join (default: one of the hosts, or this machine if it is a full peer)',
     ],
     [
       '--context <name>',
@@ -82,15 +84,15 @@ export const addVerb = defineVerb({
     ],
     [
       '--new',
-      'not the cluster of this machine or of the kubeconfig: unless a host is a member of one, the first makes a new one',
+      "ignore this machine's cluster and the kubeconfig; create a cluster unless a host already belongs to one",
     ],
-    ['--guest', 'as guests, machines that you do not trust: Pods, no state, no vote and no keys'],
-    ['--no-kubeconfig', "leave kubectl's own file as it is"],
-    ['--overlay <kind>', 'for a new cluster, as for `shoal init`'],
-    ['--pod-range <range>', 'for a new cluster, as for `shoal init`'],
-    ['--service-range <range>', 'for a new cluster, as for `shoal init`'],
-    ['--node-ports <range>', 'for a new cluster, as for `shoal init`'],
-    ['--tunnel-range <range>', 'for a new cluster, as for `shoal init`'],
+    ['--guest', 'add the machines as guests: untrusted nodes that run Pods, but have no state, vote or keys'],
+    ['--no-kubeconfig', 'do not change your kubeconfig'],
+    ['--overlay <kind>', 'the network of a new cluster: wireguard or vxlan'],
+    ['--pod-range <range>', 'the Pod address range of a new cluster'],
+    ['--service-range <range>', 'the Service address range of a new cluster'],
+    ['--node-ports <range>', 'the node port range of a new cluster'],
+    ['--tunnel-range <range>', 'the tunnel address range of a new cluster'],
   ],
   examples: [
     'shoal add root@alpha.example.org pi@beta pi@gamma',

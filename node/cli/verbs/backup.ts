@@ -21,15 +21,15 @@ import { type CliContext, defineVerb, type Flags } from '../verb.ts'
 import { backUpWithVolumes, checkHoldsVolumes, imagesText } from './backups/with-volumes.ts'
 
 const backupFlags = [
-  ['--every <time>', 'on a schedule, by the peers themselves: 30m, 6h, 1d; never ends that'],
-  ['--keep <n>', 'how many of the schedule are kept (default 30)'],
-  ['--on-peers', 'with --every, from outside the cluster: the folder is one that all full peers have mounted'],
-  ['--seal', 'seal it by a passphrase: then its Secrets open in another cluster, too'],
+  ['--every <time>', 'schedule backups at this interval, such as 30m, 6h or 1d; `never` stops the schedule'],
+  ['--keep <n>', 'the number of backups that the schedule keeps (default: 30)'],
+  ['--on-peers', 'with --every from outside the cluster: confirm that the folder is mounted on every full peer'],
+  ['--seal', 'encrypt the backup with a passphrase, so that another cluster can restore its Secrets'],
   [
     '--volumes',
-    'with all local-path volumes and built or loaded images, into a folder or bucket; always sealed, and needs a majority',
+    'include local-path volumes and built or loaded images; implies --seal, and needs a quorum and a folder or bucket',
   ],
-  ['--keys', 'with the keys by which the cluster signs and encrypts; always sealed'],
+  ['--keys', "include the cluster's signing and encryption keys; implies --seal"],
   passphraseFlag,
   ...targetFlags,
 ] as const
@@ -102,8 +102,8 @@ export function describeSaved(
   return [
     `${objects} ${objects === 1 ? 'object' : 'objects'} as of ${newest} are in ${where} (${sizeText(sizeBytes)})`,
     seal === undefined
-      ? 'Secrets in it stay encrypted, and open only in this cluster. To restore them into another one, seal the file by a passphrase: --seal'
-      : 'It opens in any cluster, and only by its passphrase.',
+      ? 'Only this cluster can decrypt its Secrets. To restore them into another cluster, encrypt the backup with --seal'
+      : 'Any cluster can restore it with the passphrase.',
     ...(images === undefined
       ? []
       : [`It lacks ${imagesText(images.lacking)}, which a new cluster needs. --volumes includes images and volumes.`]),
@@ -114,7 +114,7 @@ export function describeSaved(
 async function schedule(context: CliContext, flags: BackupFlags, target: string, interval: string): Promise<number> {
   if (interval === 'never') {
     await askDaemon(context, flags, controlRoutes.unscheduleBackups.request())
-    context.out('There are no backups on a schedule any more. Those that were made stay.')
+    context.out('Scheduled backups are stopped. Existing backups are kept.')
     return 0
   }
   const every = compatibleEvery(interval)
@@ -139,7 +139,7 @@ async function schedule(context: CliContext, flags: BackupFlags, target: string,
   )
   if (place['AWS_SESSION_TOKEN'] !== undefined)
     context.err(
-      'These keys end with their session, and the backups with them. Set the schedule again with keys that last.',
+      'These credentials are temporary, and backups will fail when they expire. Set the schedule again with permanent ones.',
     )
   const first = await poll(
     async () => {
@@ -170,14 +170,14 @@ async function schedule(context: CliContext, flags: BackupFlags, target: string,
   if (!withVolumes) context.err('These backups lack volumes, and built or loaded images. --volumes includes them.')
   if (first.unthinned !== undefined) context.err(`Older backups stay: ${first.unthinned}`)
   if (passphrase === undefined)
-    context.out('Secrets in it open only in this cluster. If all machines may be lost at once, add --seal')
+    context.out('Only this cluster can decrypt its Secrets. To survive the loss of all nodes, add --seal')
   return 0
 }
 
 export const backupVerb = defineVerb({
   usage: 'backup [target]',
-  summary:
-    'save all objects into a file, a folder or a bucket, or - for a pipe; any full peer can, without a majority too',
+  summary: 'back up the cluster to a file, folder or bucket, or to standard output (-)',
+  details: 'Without --volumes, a single backup needs no quorum.',
   changes: (flags) => flags.every !== undefined || flags.volumes === true,
   flags: backupFlags,
   examples: [

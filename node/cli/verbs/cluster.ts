@@ -23,7 +23,7 @@ import { renewOwn, sayMadeAnew } from './keys.ts'
 import { leaveCluster, leaveFlags } from './replacing/leaving.ts'
 import { checkKeepsAccess, renewedKubeconfig } from './team/admin-kubeconfig.ts'
 
-const statusFlags = [jsonFlag, ['--watch', 'again every second'], ['--verbose', 'also all machines, paths and volumes of a large cluster, and which peers could be guests'], ...targetFlags] as const
+const statusFlags = [jsonFlag, ['--watch', 'refresh every second'], ['--verbose', 'list all nodes, paths and volumes of a large cluster, and the nodes that could be guests'], ...targetFlags] as const
 type StatusFlags = Flags<typeof statusFlags>
 
 /** Those of seven machines. */
@@ -108,7 +108,7 @@ function showGuests(status: ClusterStatus): readonly string[] {
 
 export const statusVerb = defineVerb({
   usage: 'status',
-  summary: 'peers, leader, voters, lag, the paths between machines, volumes and their copies, works and where they run',
+  summary: 'show the nodes, leader, network paths, volumes and backups',
   flags: statusFlags,
   examples: ['shoal status', 'shoal status --json'],
   run: async (context, _args, flags) => {
@@ -139,10 +139,10 @@ async function adminKubeconfig(context: CliContext, flags: TargetFlags): Promise
 
 export const kubeconfigVerb = defineVerb({
   usage: 'kubeconfig',
-  summary: 'print an admin kubeconfig, or put it where kubectl looks for it',
+  summary: 'print an admin kubeconfig, or merge it into yours',
   flags: [
-    ['--server <url>', 'the address to put into it (default: the one that live peers share, or else this peer); with a kubeconfig also the peer to ask'],
-    ['--merge', "add it to kubectl's own file (the first of KUBECONFIG, or ~/.kube/config) and make it current"],
+    ['--server <url>', "the API address to write (default: the cluster's shared address, or this node's); with a kubeconfig, also the server to connect to"],
+    ['--merge', 'merge it into your kubeconfig (the first file in KUBECONFIG, or ~/.kube/config) and switch to its context'],
     ...kubeconfigFlags,
   ],
   examples: ['shoal kubeconfig --merge', 'shoal kubeconfig > shoal.kubeconfig'],
@@ -160,12 +160,12 @@ export const kubeconfigVerb = defineVerb({
 
 export const leaveVerb = defineVerb({
   usage: 'leave',
-  summary: 'this peer moves its volumes and Pods to others, hands over and is removed from the cluster',
+  summary: "move this node's volumes and Pods to other nodes, then remove it from the cluster",
   changes: true,
   flags: leaveFlags,
   examples: ['shoal leave'],
   run: async (context, _args, flags) => {
-    requireOwnMachine(context, flags, 'leave', 'It takes that machine out; `shoal peer remove NAME` removes one that is gone for good')
+    requireOwnMachine(context, flags, 'leave', 'It removes the node that it runs on. For a permanently lost node, use `shoal peer remove NAME`')
     await leaveCluster(context, flags)
     context.out('this peer has left the cluster')
     return 0
@@ -174,9 +174,9 @@ export const leaveVerb = defineVerb({
 
 export const peerRemoveVerb = defineVerb({
   usage: 'peer remove <name>',
-  summary: 'remove a peer that is gone for good, and replace the keys that are on its disk',
+  summary: 'remove a node that is permanently lost, and rotate the keys that it stored',
   changes: true,
-  flags: [['--force', 'though it has the last copy of a volume, or is alive; then `shoal leave` there is the better way'], ['--keep-keys', 'nobody else can get at its disk: the keys stay as they are'], ...targetFlags],
+  flags: [['--force', 'remove it even if it has the last copy of a volume, or is running; prefer `shoal leave` on a running node'], ['--keep-keys', "do not rotate the keys; use this only if nobody else can read the node's disk"], ...targetFlags],
   examples: ['shoal peer remove beta'],
   run: async (context, [name], flags) => {
     await checkKeepsAccess(context, flags, name)
@@ -187,8 +187,8 @@ export const peerRemoveVerb = defineVerb({
     if (rotates) {
       context.out('The cluster replaces the keys that are on its disk.')
       await sayMadeAnew(context, flags)
-    } else if (flags.keepKeys !== true) context.out('If its disk may come into other hands, replace the keys that are on it: shoal keys rotate')
-    if (ended.length > 0) context.out(`Kubeconfigs that were made there open nothing any more (${[...new Set(ended)].join(', ')}). Make new ones: shoal kubeconfig`)
+    } else if (flags.keepKeys !== true) context.out('If someone else could read its disk, rotate the keys: shoal keys rotate')
+    if (ended.length > 0) context.out(`Kubeconfigs that it issued are no longer valid (${[...new Set(ended)].join(', ')}). Make new ones: shoal kubeconfig`)
     if (rotates || ended.length > 0) await renewOwn(context, flags, lineProgress(context.out, () => performance.now()))
     return 0
   },
@@ -196,9 +196,9 @@ export const peerRemoveVerb = defineVerb({
 
 export const peerTrustVerb = defineVerb({
   usage: 'peer trust <name>',
-  summary: 'make a guest a full peer, or with --revoke a full peer a guest; its Pods run on',
+  summary: 'promote a guest to a full peer, or demote it with --revoke; its Pods keep running',
   changes: true,
-  flags: [['--revoke', 'make it a guest: state and keys are deleted from its disk'], ...targetFlags],
+  flags: [['--revoke', 'make the node a guest, and delete the state and keys from its disk'], ...targetFlags],
   examples: ['shoal peer trust beta', 'shoal peer trust beta --revoke && shoal keys rotate'],
   run: async (context, [name], flags) => {
     const trusted = flags.revoke !== true
@@ -208,7 +208,7 @@ export const peerTrustVerb = defineVerb({
     else if (trusted) context.out(`${name} is trusted: it gets the state and the keys, and may vote`)
     else {
       context.out(`${name} is a guest: its daemon starts again, and deletes state and keys from its disk`)
-      context.out('If somebody may have copied them before, replace the keys, which also ends kubeconfigs that were made there: shoal keys rotate')
+      context.out('If someone may have copied them, rotate the keys, which also invalidates the kubeconfigs that it issued: shoal keys rotate')
     }
     return 0
   },

@@ -49,7 +49,7 @@ complete -o default -F _shoal shoal`
 export const completionVerb = (verbs: () => readonly Verb[]): Verb =>
   defineVerb({
     usage: 'completion <shell>',
-    summary: 'print a script that completes this command in bash or zsh',
+    summary: 'print a completion script for bash or zsh',
     flags: [],
     examples: ['source <(shoal completion bash)', "echo 'source <(shoal completion zsh)' >> ~/.zshrc"],
     run: (context, [shell]) => {

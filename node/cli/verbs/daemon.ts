@@ -24,7 +24,7 @@ const foundingFields: Record<string, FoundingField> = { overlay: 'overlay', 'pod
 
 /** What to do after the first peer. */
 const afterInit = [
-  'This machine is the first peer of a new cluster. To go on:',
+  'This machine is the first peer of a new cluster. To continue:',
   '  shoal token create              # an invitation; then, on each further machine: shoal join <invitation>',
   '  shoal kubeconfig > ~/.kube/config',
   '  shoal status',
@@ -65,7 +65,7 @@ async function answers(socket: string): Promise<boolean> {
 
 export const initVerb = defineVerb({
   usage: 'init',
-  summary: 'make a new cluster with this machine as its first peer; asks the daemon that runs here, or runs it',
+  summary: 'create a cluster with this machine as its first node; runs the daemon if none is running',
   flags: [],
   takesOptions: true,
   examples: ['shoal init', 'shoal init --name alpha --address alpha.example.org', 'shoal init --overlay vxlan --pod-range 172.20.0.0/16'],
@@ -74,7 +74,7 @@ export const initVerb = defineVerb({
 
 export const joinVerb = defineVerb({
   usage: 'join <invitation...>',
-  summary: 'join a cluster by an invitation from `shoal token create`; asks the daemon that runs here, or runs it',
+  summary: 'join a cluster with an invitation from `shoal token create`; runs the daemon if none is running',
   flags: [],
   takesOptions: true,
   examples: ['shoal join shoal1.…', 'shoal join shoal1.… --name beta', 'shoal join - < mail.txt'],
@@ -85,7 +85,7 @@ const forever = (): Promise<number> => new Promise(() => undefined)
 
 export const yardVerb = defineVerb({
   usage: 'yard <config>',
-  summary: 'the first process of the namespaces of `shoal up`',
+  summary: 'run the first process in the namespaces of `shoal up`',
   flags: [],
   examples: [],
   hidden: true,
@@ -100,7 +100,7 @@ export const yardVerb = defineVerb({
 
 export const relayVerb = defineVerb({
   usage: 'relay <home> <port>',
-  summary: 'leads 127.0.0.1:port to the API of a peer that lives',
+  summary: 'forward a local port to the API server of a running node',
   flags: [],
   examples: [],
   hidden: true,

@@ -14,7 +14,7 @@ import { kubeconfigFlags } from '../remote/flags.ts'
 import { askDaemon, findTarget, withPrintedServer } from '../target.ts'
 import { type CliContext, defineVerb, type Flags, secondsFlag } from '../verb.ts'
 
-const dashboardFlags = [['--ttl <seconds>', 'how long the session lasts (default 3600)'], ['--server <url>', 'the API\'s address as your browser reaches it (default: that of the kubeconfig, or this peer)'], ['--no-open', 'only print the address'], ...kubeconfigFlags] as const
+const dashboardFlags = [['--ttl <seconds>', 'the lifetime of the session (default: 3600)'], ['--server <url>', "the API address that your browser can reach (default: the kubeconfig's or this node's)"], ['--no-open', 'only print the address'], ...kubeconfigFlags] as const
 type DashboardFlags = Flags<typeof dashboardFlags>
 
 /** Longest and default life of a token for the dashboard. */
@@ -83,13 +83,13 @@ async function doorOf(context: CliContext, flags: DashboardFlags): Promise<Door>
 
 export const dashboardVerb = defineVerb({
   usage: 'dashboard',
-  summary: 'print the address of the dashboard, already signed in, and open it',
+  summary: 'open the dashboard in your browser, already signed in',
   flags: dashboardFlags,
   examples: ['shoal dashboard', 'shoal dashboard --server https://peer-2.example:6443 --no-open', 'shoal dashboard --kubeconfig ~/.kube/config'],
   run: async (context, _args, flags) => {
     const { url, expires } = await doorOf(context, flags)
     context.out(url)
-    context.err(`the session is valid until ${expires}; the browser does not know the cluster's authority and asks once whether to go on`)
+    context.err(`the session is valid until ${expires}; your browser does not trust the cluster's CA, and will show a warning once`)
     if (flags.open !== false) openInBrowser(context, url)
     return 0
   },

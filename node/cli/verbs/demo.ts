@@ -122,8 +122,8 @@ async function killMachine(cluster: LocalCluster, client: Client, port: number, 
 
 export const demoVerb = defineVerb({
   usage: 'demo',
-  summary: 'the web example on the cluster of `shoal up`: reach it, kill a daemon and a machine, see it heal',
-  flags: [['--home <folder>', 'where the cluster keeps its data']],
+  summary: 'deploy an example to the local cluster, kill a daemon and a node, and watch it recover',
+  flags: [['--home <folder>', "the folder for the local cluster's data"]],
   examples: ['shoal up && shoal demo'],
   run: async (context) => {
     const cluster = new LocalCluster(context.home)

@@ -5,7 +5,7 @@ import { defineVerb } from '../verb.ts'
 
 export const deployVerb = defineVerb({
   usage: 'deploy [image|service...]',
-  summary: 'run the compose file or the Dockerfile of this folder, some of its services, or an image in the cluster',
+  summary: "deploy this folder's Compose file or Dockerfile, selected services, or an image",
   changes: (flags) => flags.diff !== true,
   flags: deployFlags,
   examples: [
@@ -19,7 +19,7 @@ export const deployVerb = defineVerb({
 
 export const undeployVerb = defineVerb({
   usage: 'undeploy [project]',
-  summary: 'remove what `shoal deploy` made of a project, by default the one of this folder; its volumes stay',
+  summary: "remove a deployed project (default: this folder's), but keep its volumes",
   changes: true,
   flags: undeployFlags,
   examples: ['shoal undeploy', 'shoal undeploy shop --volumes'],
@@ -29,7 +29,7 @@ export const undeployVerb = defineVerb({
 
 export const historyVerb = defineVerb({
   usage: 'history',
-  summary: 'list the revisions of a project: when, by whom, and which images changed',
+  summary: "list a project's revisions, with their authors and changed images",
   flags: [['--json', 'print the revisions as JSON'], ...projectFlags],
   examples: ['shoal history', 'shoal history -p shop'],
   run: async (context, _args, flags) => (await import('../deploying/history.ts')).runHistory(context, flags),
@@ -37,7 +37,7 @@ export const historyVerb = defineVerb({
 
 export const rollbackVerb = defineVerb({
   usage: 'rollback [revision]',
-  summary: 'run an earlier revision of a project, by default the previous one; its data stays as it is',
+  summary: 'roll a project back to an earlier revision (default: the previous one); its data is not changed',
   changes: true,
   flags: rollbackFlags,
   examples: ['shoal rollback', 'shoal rollback 3 -p shop'],

@@ -12,10 +12,10 @@ const usualSpan = '24h'
 const diffFlags = [
   [
     '--since <time>',
-    `how long ago (90m, 2d) or when (14:05, 2026-01-31); default ${usualSpan}, or everything about [what]`,
+    `show changes since a duration ago (90m, 2d) or a time (14:05, 2026-01-31) (default: ${usualSpan}, or no limit with [what])`,
   ],
-  ['-n, --namespace <name>', 'only in this namespace'],
-  ['--all', 'also what the cluster deleted by itself'],
+  ['-n, --namespace <name>', 'only include changes in this namespace'],
+  ['--all', 'include objects that the cluster deleted automatically'],
   jsonFlag,
   ...targetFlags,
 ] as const
@@ -49,7 +49,7 @@ export const ownClock = ({ since }: DiffFlags): { readonly clockMs?: number } =>
 export const diffVerb = defineVerb({
   usage: 'diff [what] [name]',
   summary:
-    'what was changed in the cluster, and by whom; with an object (KIND/NAME) or the number of a change, which fields',
+    'list recent changes and their authors, or show the changed fields for an object (KIND/NAME) or change number',
   flags: diffFlags,
   examples: ['shoal diff --since 1h', 'shoal diff deployment/web -n shop', 'shoal diff 48213'],
   run: async (context: CliContext, args, flags) => {

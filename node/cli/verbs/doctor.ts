@@ -60,8 +60,8 @@ function show(report: DoctorReport, isVerbose: boolean): readonly string[] {
 
 export const doctorVerb = defineVerb({
   usage: 'doctor',
-  summary: 'what is wrong between the peers: the Pod network, ports, NATs, clocks, keys, versions, packet sizes, copies of volumes, who sees whom, and single points of failure',
-  flags: [jsonFlag, ['--report [file]', 'write a file for a bug report, without secrets (default: shoal-report-TIME.json)'], ['--verbose', 'all hosts and sites; in a large cluster all findings, and who of those that were asked sees whom'], ...targetFlags],
+  summary: 'check the network, clocks, keys, versions and volume copies, and find single points of failure',
+  flags: [jsonFlag, ['--report [file]', 'write a file for a bug report, without secrets (default: shoal-report-TIME.json)'], ['--verbose', 'list all hosts and sites; in a large cluster, also all findings and the connections of the checked nodes'], ...targetFlags],
   examples: ['shoal doctor', 'shoal doctor --report'],
   run: async (context, _args, flags) => {
     const examine = (): Promise<DoctorReport> => askDaemon(context, flags, controlRoutes.doctor.request({ timeoutMs: examineTimeoutMs }))

@@ -26,7 +26,7 @@ function told(archive: Readable, progress: Progress): Readable {
 
 export const imageLoadVerb = defineVerb({
   usage: 'image load <archive>',
-  summary: 'load an image onto every peer: an archive (docker save), packed or not, an OCI folder, or - for a pipe',
+  summary: 'load an image onto every full peer from an archive (docker save), an OCI folder or standard input (-)',
   changes: true,
   flags: targetFlags,
   examples: ['shoal image load nginx.tar.gz', 'docker save app:1 | shoal image load -'],

@@ -14,7 +14,7 @@ import { defineVerb } from '../verb.ts'
 
 export const stateVerb = defineVerb({
   usage: 'state',
-  summary: 'print how the running daemon stands: fresh, joining, member or left',
+  summary: "print the daemon's state: fresh, joining, member or left",
   flags: socketFlags,
   examples: [],
   hidden: true,
@@ -26,8 +26,8 @@ export const stateVerb = defineVerb({
 
 export const runtimeConfigVerb = defineVerb({
   usage: 'runtime-config',
-  summary: "print a configuration for the peer's own containerd",
-  flags: [['--rootless', 'without cgroups'], ['--direct', 'print its NO_PROXY instead']],
+  summary: "print the configuration of the node's own containerd",
+  flags: [['--rootless', 'do not use cgroups'], ['--direct', 'print its NO_PROXY instead']],
   examples: [],
   hidden: true,
   run: (context, _args, flags) => {
@@ -54,7 +54,7 @@ export const runtimeRepairVerb = defineVerb({
 
 export const pauseImageVerb = defineVerb({
   usage: 'pause-image <archive>',
-  summary: "make the image of Pods' sandboxes as a docker archive",
+  summary: 'build the Pod sandbox image as a Docker archive',
   flags: [['--packages <folder>', 'where Debian packages are kept (default: a folder beside the archive)']],
   examples: [],
   hidden: true,
@@ -66,7 +66,7 @@ export const pauseImageVerb = defineVerb({
 
 export const linkVerb = defineVerb({
   usage: 'link',
-  summary: 'link the sources into few files, which load faster; from then on they run, until a source changes',
+  summary: 'bundle the sources so that they load faster; the bundle is used until a source changes',
   flags: [],
   examples: [],
   hidden: true,

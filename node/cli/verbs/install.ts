@@ -14,7 +14,7 @@ const projectOf = (context: CliContext): string => join(dirname(context.main), '
 
 const pluginFolders = ['/usr/lib/cni', '/opt/cni/bin'] as const
 
-const caFlag = ['--ca <file>', "your company's certificate authority, if the machine does not trust it yet"] as const
+const caFlag = ['--ca <file>', "your company's CA certificate, if this machine does not trust it yet"] as const
 
 
 function rootOf(verb: string, root = '/'): string {
@@ -24,10 +24,10 @@ function rootOf(verb: string, root = '/'): string {
 
 export const installVerb = defineVerb({
   usage: 'install',
-  summary: 'put Shoal on this machine: /opt/shoal, the command, a container runtime of its own, and systemd units (as root)',
+  summary: 'install Shoal in /opt/shoal, with its own container runtime and systemd units (needs root)',
   flags: [
-    ['--root <folder>', 'put everything below this folder and start nothing, for making images of machines'],
-    ['--deb', 'where Shoal came as a Debian package: make one of this copy, and have dpkg install it'],
+    ['--root <folder>', 'install into this folder and start nothing, to build a machine image'],
+    ['--deb', 'build a Debian package and install it with dpkg; use this if Shoal was installed as a package'],
     caFlag,
   ],
   examples: ['./shoal install', './shoal install --root /mnt/image'],
@@ -52,8 +52,8 @@ export const installVerb = defineVerb({
 
 export const useProxyVerb = defineVerb({
   usage: 'use-proxy',
-  summary: "have this machine use the shell's HTTP_PROXY, HTTPS_PROXY, NO_PROXY and certificate authorities, as `install` does (as root)",
-  flags: [caFlag, ['--root <folder>', 'for the image of a machine below this folder']],
+  summary: "apply your shell's HTTP_PROXY, HTTPS_PROXY, NO_PROXY and CA certificates to this node (needs root)",
+  flags: [caFlag, ['--root <folder>', 'apply the settings to the machine image in this folder']],
   examples: ['HTTPS_PROXY=http://proxy.example:3128 shoal use-proxy', 'shoal use-proxy --ca company.pem', 'HTTPS_PROXY= HTTP_PROXY= shoal use-proxy'],
   run: async (context, _args, flags) => {
     const sources = { root: rootOf('use-proxy', flags.root), environment: context.environment, asksMachine: true, ca: flags.ca }
@@ -67,10 +67,10 @@ export const useProxyVerb = defineVerb({
 
 export const bundleVerb = defineVerb({
   usage: 'bundle <archive>',
-  summary: 'write an archive that installs Shoal on machines without a network: unpack it there, then `shoal/shoal install`',
+  summary: 'create an archive for offline installation; unpack it on the machine and run `shoal/shoal install`',
   flags: [
-    ['--no-packages', 'without Debian packages and images: the machines have containerd, nftables and the others'],
-    ['--deb', 'a Debian package instead, for `apt install ./shoal.deb`; apt brings what it needs'],
+    ['--no-packages', 'omit Debian packages and images, if the machines already have containerd, nftables and the other dependencies'],
+    ['--deb', 'create a Debian package instead; `apt install ./shoal.deb` also installs its dependencies'],
   ],
   examples: ['./shoal bundle shoal.tar.gz', './shoal bundle --deb shoal.deb'],
   run: async (context, [archive], flags) => {

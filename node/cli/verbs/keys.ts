@@ -52,13 +52,13 @@ export async function renewOwn(context: CliContext, flags: TargetFlags, progress
 export async function sayMadeAnew(context: CliContext, flags: TargetFlags): Promise<void> {
   const invitations = await askDaemon(context, flags, controlRoutes.invitations.request())
   const lines = madeAnew(invitations, await askDaemon(context, flags, controlRoutes.rotation.request()), Date.now())
-  context.out('The present keys end five minutes after the new ones are there. These have to be made anew:')
+  context.out('The current keys expire five minutes after the new ones are created. You must recreate:')
   for (const line of lines) context.out(`  ${line}`)
 }
 
 export const keysRotateVerb = defineVerb({
   usage: 'keys rotate',
-  summary: 'replace the keys by which the cluster signs and encrypts, while everything runs',
+  summary: "replace the cluster's signing and encryption keys without downtime",
   changes: true,
   flags: [yesFlag, ...targetFlags],
   examples: ['shoal peer remove beta && shoal keys rotate'],
@@ -75,7 +75,7 @@ export const keysRotateVerb = defineVerb({
     const progress = lineProgress(context.out, now)
     const often = seldom(progress, sayEveryMs, now)
     await askDaemon(context, flags, controlRoutes.rotateKeys.request())
-    progress.step('the cluster makes new keys; this goes on without the command, too')
+    progress.step('the cluster is creating new keys; this continues if you stop the command')
     let isMoving = false
     const end = await poll(
       async () => {
@@ -96,7 +96,7 @@ export const keysRotateVerb = defineVerb({
         seconds: endTimeoutMs / 1000,
         hint: 'the cluster goes on by itself once it has a majority; `shoal status` shows what is missing',
       })
-    progress.step('the old keys open nothing any more')
+    progress.step('the old keys are no longer valid')
     return 0
   },
 })

@@ -64,12 +64,12 @@ function rejectFlags(flags: LogsFlags, keys: readonly (keyof LogsFlags)[], expec
 
 export const logsVerb = defineVerb({
   usage: 'logs [service...]',
-  summary: "show the logs of services; without a service or -p, those of this machine's daemon",
+  summary: "show the logs of services, or of this node's daemon if you give no service and no -p",
   flags: logsFlags,
   examples: ['shoal logs -f web worker', 'shoal logs -p shop --since 10m', 'shoal logs --peer 2 --lines 20'],
   run: async (context, services, flags) => {
     if (services.length > 0 || flags.projectName !== undefined) {
-      rejectFlags(flags, ['json', 'peer'], 'no service and no -p, since it is for the log of a daemon')
+      rejectFlags(flags, ['json', 'peer'], 'no service and no -p, because this flag applies to the daemon log')
       return (await import('../running/logs.ts')).runLogs(context, services, flags)
     }
     rejectFlags(flags, serviceOnly, 'a service or -p with it')

@@ -20,14 +20,14 @@ import { askYard, readNetworks, stopYard, yardRuns } from '../machines/yard-proc
 import { type CliContext, defineVerb, type Flags, integerFlag } from '../verb.ts'
 import { up, type UpOptions } from './up.ts'
 
-const homeFlag = ['--home <folder>', 'where the cluster keeps its data'] as const
+const homeFlag = ['--home <folder>', "the folder for the local cluster's data"] as const
 
 const machineNames = (config: YardConfig): readonly string[] => Array.from({ length: config.peers }, (_, i) => machineName(i + 1))
 
 /** The machines are programs of their own and stay when this one is interrupted: who does that learns how to go on. */
 async function interruptible<Answer>(context: CliContext, work: () => Promise<Answer>): Promise<Answer> {
   const interrupted = (): void => {
-    context.err('Interrupted. What has been started runs on: `shoal up` goes on from here, `shoal down` stops it.')
+    context.err('Interrupted. The started nodes keep running: `shoal up` continues, `shoal down` stops them.')
     process.exit(130)
   }
   process.once('SIGINT', interrupted)
@@ -49,18 +49,18 @@ function placeWords(config: YardConfig, number: number): string {
 }
 
 const upFlags = [
-  ['--peers <n>', `how many peers (default ${usualPeers})`],
-  ['--voters <n>', 'most of them that vote (default 5)'],
-  ['--guests <n>', 'how many guests beside them: machines that run Pods and hold no state (default 0)'],
-  ['--homes [places]', `machines in several networks, as root; a list places each: ${placements.join(', ')} (default ${usualPlacements.join(',')})`],
-  ['--overlay <kind>', 'wireguard or vxlan (default: wireguard where this machine can have it)'],
-  ['--pod-range <cidr>', 'addresses of Pods'],
-  ['--service-range <cidr>', 'addresses of Services'],
-  ['--node-ports <first-last>', 'node ports of Services'],
-  ['--tunnel-range <cidr>', 'addresses of the machines in the tunnel'],
-  ['--api-port <port>', 'port on 127.0.0.1 that leads to the API of a live peer (default: any free one)'],
-  ['--log-level <level>', "level of the daemons' logs"],
-  ['--apart', 'only the machines, each with a daemon that belongs to no cluster: make one yourself with `shoal init` and `shoal join`'],
+  ['--peers <n>', `the number of full peers (default: ${usualPeers})`],
+  ['--voters <n>', 'the maximum number of voters (default: 5)'],
+  ['--guests <n>', 'the number of additional guests, which run Pods but store no state (default: 0)'],
+  ['--homes [places]', `put the nodes in separate networks (needs root); list one of these for each node: ${placements.join(', ')} (default: ${usualPlacements.join(',')})`],
+  ['--overlay <kind>', 'wireguard or vxlan (default: wireguard, if this machine supports it)'],
+  ['--pod-range <cidr>', 'the address range for Pods'],
+  ['--service-range <cidr>', 'the address range for Services'],
+  ['--node-ports <first-last>', 'the range of node ports'],
+  ['--tunnel-range <cidr>', 'the address range for nodes in the tunnel'],
+  ['--api-port <port>', 'the port on 127.0.0.1 that forwards to the API server of a running node (default: any free port)'],
+  ['--log-level <level>', 'the log level of the daemons'],
+  ['--apart', 'start the nodes without forming a cluster, so that you can run `shoal init` and `shoal join` yourself'],
   homeFlag,
 ] as const
 type UpFlags = Flags<typeof upFlags>
@@ -82,7 +82,7 @@ function homesOf({ homes }: UpFlags): UpOptions['homes'] {
 
 export const upVerb = defineVerb({
   usage: 'up',
-  summary: 'a cluster of equal peers on this machine, ready to use',
+  summary: 'start a local cluster with several nodes on this machine',
   flags: upFlags,
   examples: ['shoal up', 'shoal up --peers 5 --voters 3', 'shoal up --guests 1', 'shoal up --homes', 'shoal up --homes public,cone,symmetric,same', 'shoal up --apart && shoal machine enter peer-1'],
   run: async (context, _args, flags) => {
@@ -138,8 +138,8 @@ export const upVerb = defineVerb({
 
 export const downVerb = defineVerb({
   usage: 'down',
-  summary: 'stop the cluster of `shoal up`; its data stays unless --purge',
-  flags: [['--purge', 'remove its data too'], homeFlag],
+  summary: 'stop the local cluster and keep its data',
+  flags: [['--purge', 'also delete its data'], homeFlag],
   examples: ['shoal down', 'shoal down --purge'],
   run: (context, _args, flags) => down(context, flags.purge === true),
 })
@@ -163,7 +163,8 @@ async function purge(context: CliContext): Promise<void> {
 
 export const machineVerb = defineVerb({
   usage: 'machine <action> <name> [how]',
-  summary: 'a shell on a machine of `shoal up`, or a fault: enter, kill, start, link-down, link-up, sleep, wake, move, router, line',
+  summary: 'open a shell on a node of the local cluster, or simulate a fault',
+  details: 'Actions: enter, kill, start, link-down, link-up, sleep, wake, move, router, line.',
   flags: [...faultFlags, homeFlag],
   examples: [
     'shoal machine enter peer-1',
@@ -195,7 +196,7 @@ export const machineVerb = defineVerb({
 
 export const whereVerb = defineVerb({
   usage: 'where <what>',
-  summary: 'print where something is: kubeconfig, home and images of `shoal up`, or the examples that ship with Shoal',
+  summary: "print the path of the local cluster's kubeconfig, home or images, or of the examples",
   flags: [homeFlag],
   examples: ['export KUBECONFIG=$(shoal where kubeconfig)', 'kubectl apply -f $(shoal where examples)'],
   run: (context, [what]) => {

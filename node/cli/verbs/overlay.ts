@@ -72,14 +72,11 @@ async function takeSteps(
 
 export const overlayVerb = defineVerb({
   usage: 'overlay <kind>',
-  summary: 'move the cluster onto the tunnel (wireguard), or back to vxlan: machine by machine, while Pods run',
+  summary: "switch the cluster's network to wireguard or vxlan, one node at a time, while Pods keep running",
   changes: true,
   flags: [
-    ['--tunnel-range <cidr>', 'addresses of the machines in the tunnel (default: a range that no machine uses)'],
-    [
-      '--timeout <seconds>',
-      `how long a machine may take before the cluster turns back (default: ${usualTimeoutSeconds})`,
-    ],
+    ['--tunnel-range <cidr>', 'the address range for nodes in the tunnel (default: a range that no node uses)'],
+    ['--timeout <seconds>', `how long to wait for a node before switching back (default: ${usualTimeoutSeconds})`],
     ...targetFlags,
   ],
   examples: ['shoal overlay wireguard'],

@@ -26,17 +26,17 @@ export function describePreview(preview: RecoveryPreview): readonly string[] {
   const newest = survivors.find(({ name }) => name === chosen)
   const rows = survivors.map((s) => [s.name, s.role, String(s.term), String(s.lastIndex), String(s.agreedIndex), s.newest, `${Math.round(s.ageMs / 1000)} s ago`])
   return [
-    'Survivors, the most advanced first:',
+    'Surviving nodes, the most up-to-date first:',
     ...table([['PEER', 'ROLE', 'TERM', 'LAST ENTRY', 'AGREED', 'WRITTEN', ''], ...rows]),
     '',
     `Missing: ${missing.map(({ name, voter }) => (voter ? `${name} (voter)` : name)).join(', ') || 'none'}`,
-    `${chosen} would go on alone, with everything up to entry ${newest?.lastIndex ?? 0}.`,
+    `${chosen} would continue alone, with everything up to entry ${newest?.lastIndex ?? 0}.`,
     `May be lost: what the missing voters acknowledged after ${newest?.newest ?? 'that'}.`,
     ...(ahead.length === 0 ? [] : [`Lost for certain if they were acknowledged: newer entries of ${ahead.join(', ')}, a witness without state.`]),
-    ...(keysLost ? ["Lost too: the cluster's keys, which only voters can open. With --new-keys others take their place: kubeconfigs and invitations have to be made anew."] : []),
+    ...(keysLost ? ["Also lost: the cluster's keys, which only voters can decrypt. --new-keys replaces them; you must then recreate kubeconfigs and invitations."] : []),
     ...(keysLost && keyHolders.length > 0 ? [`The disk of ${keyHolders.join(' or ')} would save them, in any machine.`] : []),
-    'Missing peers that come back follow the new incarnation; what only they hold is set aside on their disks.',
-    'Do this only when the missing machines cannot come back: if they still agree among themselves, there are two clusters afterwards.',
+    'Missing nodes that return will join the recovered cluster. Writes that only they have are set aside on their disks.',
+    'Continue only if the missing nodes are permanently lost. If they still have a quorum, you will have two clusters.',
   ]
 }
 
@@ -67,24 +67,24 @@ async function waitForIncarnation(context: CliContext, flags: TargetFlags, befor
   throw notReady.make({ what: 'no daemon of the new incarnation answered', seconds: backTimeoutMs / 1000, hint: 'without a supervisor it has to be started by hand: shoal daemon' })
 }
 
-const newKeys = 'The cluster signs by new keys. Make kubeconfigs anew now (`shoal kubeconfig`), and invitations too. Restart Pods that use the API.'
+const newKeys = 'The cluster has new keys. Recreate kubeconfigs (`shoal kubeconfig`) and invitations now. Restart Pods that use the API.'
 
 export const recoverVerb = defineVerb({
   usage: 'recover',
-  summary: 'a majority of the voters is lost for good: the most advanced survivor goes on alone',
+  summary: 'recover a cluster that has permanently lost its quorum',
   changes: (flags) => givenFlags(flags, ['alone', 'rejoin', 'newKeys']).length > 0,
   flags: [
-    ['--alone', 'show what may be lost, ask, and begin a new incarnation of the cluster'],
-    ['--rejoin', 'this peer agreed apart from the recovered cluster: give that up and take its newer incarnation'],
-    ['--new-keys', 'nobody who is left can open the keys that the cluster signs by: make new ones; with --alone, or later'],
+    ['--alone', 'show what may be lost, ask for confirmation, and continue from the most up-to-date surviving node'],
+    ['--rejoin', "set this node's diverged state aside and join the recovered cluster"],
+    ['--new-keys', 'create new signing keys if no surviving node can decrypt the old ones; use it with --alone or afterwards'],
     yesFlag,
-    ['--json', 'show what may be lost as JSON, and do nothing'],
+    ['--json', 'print what may be lost as JSON, and change nothing'],
     ...targetFlags,
   ],
   examples: ['shoal recover', 'shoal recover --alone', 'shoal recover --rejoin'],
   run: async (context, _args, flags) => {
-    if (flags.rejoin === true) requireOwnMachine(context, flags, 'recover --rejoin', 'It is for the peer that went on apart from the others')
-    if (flags.newKeys === true) requireOwnMachine(context, flags, 'recover --new-keys', 'New keys end all kubeconfigs, so it needs a surviving peer')
+    if (flags.rejoin === true) requireOwnMachine(context, flags, 'recover --rejoin', 'Run it on the node that diverged from the others')
+    if (flags.newKeys === true) requireOwnMachine(context, flags, 'recover --new-keys', 'New keys invalidate all kubeconfigs, so run it on a surviving node')
     await findTarget(context, flags)
     if (flags.rejoin === true) {
       await askDaemon(context, flags, controlRoutes.rejoin.request())
@@ -92,7 +92,7 @@ export const recoverVerb = defineVerb({
       return 0
     }
     if (flags.newKeys === true && flags.alone !== true) {
-      context.out('Invitations end, and the kubeconfigs that there are will not trust the API any more.')
+      context.out('All existing invitations and kubeconfigs will stop working.')
       if (!(await confirmed(flags, 'recover --new-keys', 'keys'))) {
         context.out('Nothing was done.')
         return 1
@@ -108,7 +108,7 @@ export const recoverVerb = defineVerb({
     }
     for (const line of describePreview(preview)) context.out(line)
     if (flags.alone !== true) {
-      context.out('Nothing was done. To go on: shoal recover --alone')
+      context.out('Nothing was done. To continue: shoal recover --alone')
       return 0
     }
     if (preview.keysLost && flags.newKeys !== true) throw keysWouldBeLost.make({ chosen: preview.chosen, holders: preview.keyHolders })

@@ -66,10 +66,12 @@ export const verbGroups: readonly VerbGroup[] = [
   },
   {
     title: 'Status and troubleshooting',
+    parents: { notify: 'get notified of problems by mail, chat or webhook' },
     verbs: [statusVerb, whyVerb, doctorVerb, dashboardVerb, diffVerb, undoVerb, ...notifyVerbs],
   },
   {
     title: 'Data',
+    parents: { volume: 'list, move, back up and recover volumes', image: 'load images without a registry' },
     verbs: [
       backupVerb,
       restoreVerb,
@@ -85,7 +87,11 @@ export const verbGroups: readonly VerbGroup[] = [
     ],
   },
   {
-    title: 'Machines',
+    title: 'Nodes',
+    parents: {
+      peer: 'remove a node, or change whether it is trusted',
+      token: 'manage invitations to join the cluster',
+    },
     verbs: [
       addVerb,
       upgradeVerb,
@@ -104,8 +110,24 @@ export const verbGroups: readonly VerbGroup[] = [
       daemonVerb,
     ],
   },
-  { title: 'Network', verbs: [...acmeVerbs, ...dnsVerbs, ingressVerb, accessLogVerb, overlayVerb, useProxyVerb] },
-  { title: 'Access', verbs: [kubeconfigVerb, ...userVerbs, ...oidcVerbs, ...auditVerbs, keysRotateVerb] },
+  {
+    title: 'Network',
+    parents: {
+      acme: "manage automatic HTTPS certificates from Let's Encrypt or another ACME authority",
+      dns: 'manage public DNS records at your DNS provider',
+    },
+    verbs: [...acmeVerbs, ...dnsVerbs, ingressVerb, accessLogVerb, overlayVerb, useProxyVerb],
+  },
+  {
+    title: 'Access',
+    parents: {
+      user: 'manage personal kubeconfigs',
+      oidc: 'manage single sign-on with OpenID Connect',
+      audit: 'configure and read the audit log',
+      keys: "manage the cluster's signing and encryption keys",
+    },
+    verbs: [kubeconfigVerb, ...userVerbs, ...oidcVerbs, ...auditVerbs, keysRotateVerb],
+  },
   { title: 'Local clusters and development', verbs: [upVerb, demoVerb, downVerb, machineVerb, simVerb, benchVerb] },
   {
     title: 'Other',

@@ -19,13 +19,13 @@ import { migrationNote } from './backups/notes.ts'
 import { askWithPlace, type SharedPlace, withSharedPlace } from './backups/sharing.ts'
 
 const restoreFlags = [
-  ['--dry-run', 'show what would happen, and do nothing'],
-  ['--namespace <name>', 'only this namespace, with the volumes of its claims'],
-  ['--selector <labels>', 'only objects with these labels, as for kubectl'],
-  ['--keys', 'sign by the keys in the file from now on, so that kubeconfigs and tokens of then go on to work'],
-  ['--without-secrets', 'leave out Secrets that nothing here can open'],
-  ['--without-volumes', 'let claims begin empty whose data the backup lacks, or that is not found beside it'],
-  ['--yes', 'do not ask before objects that are there are set back'],
+  ['--dry-run', 'show what would change, without changing it'],
+  ['--namespace <name>', 'restore only this namespace and the volumes of its claims'],
+  ['--selector <labels>', 'restore only objects that match this label selector'],
+  ['--keys', "also restore the cluster's keys, so that kubeconfigs and tokens from before the backup keep working"],
+  ['--without-secrets', 'skip Secrets that this cluster cannot decrypt'],
+  ['--without-volumes', 'create empty volumes for claims whose data is missing from the backup'],
+  ['--yes', 'do not ask for confirmation before overwriting existing objects'],
   passphraseFlag,
   ...targetFlags,
 ] as const
@@ -160,7 +160,7 @@ async function restore(
 
 export const restoreVerb = defineVerb({
   usage: 'restore <source>',
-  summary: 'bring back what a backup has: into a new cluster, or what is missing or was changed in a running one',
+  summary: 'restore a backup into a new cluster, or restore missing and changed objects in this one',
   changes: true,
   flags: restoreFlags,
   examples: [
@@ -174,7 +174,7 @@ export const restoreVerb = defineVerb({
         context,
         flags,
         'restore --keys',
-        'It would end the kubeconfig in use. Without --keys, all else is restored from here',
+        'It would invalidate your kubeconfig. Without --keys, you can restore everything else from here',
       )
     const source = given === '-' ? undefined : await sourceAt(context, given, namingOf(given))
     const passphrase = await passphraseOf(flags, source)

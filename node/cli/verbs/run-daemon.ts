@@ -4,7 +4,7 @@ import { defineVerb } from '../verb.ts'
 
 export const daemonVerb = defineVerb({
   usage: 'daemon',
-  summary: 'run the daemon; a fresh one waits for `shoal init` or `shoal join`',
+  summary: 'run the daemon; on a new node it waits for `shoal init` or `shoal join`',
   flags: [],
   takesOptions: true,
   examples: ['shoal daemon --data-dir /var/lib/shoal'],

@@ -9,7 +9,7 @@ import { askToken } from './dashboard.ts'
 import { table } from '../table.ts'
 import { defineVerb, type Flags, integerFlag, jsonFlag, secondsFlag } from '../verb.ts'
 
-const createFlags = [['--uses <n>', 'how many machines may join by it (default 1)'], ['--ttl <seconds>', 'how long it is valid (default 86400)'], ['--witness', 'for a witness: log and vote, no state and no Pods'], ['--guest', 'for a guest, a machine that you do not trust: Pods, no state, no vote and no keys'], ['--dashboard', 'not an invitation: a token for signing in to the dashboard (--ttl 600 to 43200, default 3600)'], ...targetFlags] as const
+const createFlags = [['--uses <n>', 'the number of machines that can join with it (default: 1)'], ['--ttl <seconds>', 'how long it is valid (default: 86400)'], ['--witness', 'invite a witness: a node that votes, but stores no objects and runs no Pods'], ['--guest', 'invite a guest: an untrusted node that runs Pods, but has no state, vote or keys'], ['--dashboard', 'create a dashboard sign-in token instead (--ttl from 600 to 43200, default: 3600)'], ...targetFlags] as const
 type CreateFlags = Flags<typeof createFlags>
 
 const longestId = 64
@@ -22,7 +22,7 @@ function roleAsked(flags: CreateFlags): PeerRole {
 
 export const tokenCreateVerb = defineVerb({
   usage: 'token create',
-  summary: 'make an invitation and print it: all that another machine needs to join',
+  summary: 'create an invitation for another machine to join the cluster',
   changes: true,
   flags: createFlags,
   examples: ['shoal token create', 'shoal token create --uses 5 --ttl 3600', 'shoal token create --guest', 'shoal token create --dashboard'],
@@ -45,7 +45,7 @@ export const tokenCreateVerb = defineVerb({
 
 export const tokenListVerb = defineVerb({
   usage: 'token list',
-  summary: 'the invitations that still hold',
+  summary: 'list the valid invitations',
   flags: [jsonFlag, ...targetFlags],
   examples: ['shoal token list'],
   run: async (context, _args, flags) => {
@@ -59,7 +59,7 @@ export const tokenListVerb = defineVerb({
 
 export const tokenDeleteVerb = defineVerb({
   usage: 'token delete <id>',
-  summary: 'take an invitation back',
+  summary: 'revoke an invitation',
   changes: true,
   flags: targetFlags,
   examples: ['shoal token delete 3f2a9c'],

@@ -12,11 +12,11 @@ import { type CliContext, defineVerb, type Flags, jsonFlag } from '../verb.ts'
 import { journalTimeoutMs, ownClock, whatOf, wishOf } from './diff.ts'
 
 const undoFlags = [
-  ['--since <time>', 'all changes of people since then: how long ago (90m, 2d) or when (14:05, 2026-01-31)'],
-  ['-n, --namespace <name>', 'only in this namespace'],
-  ['--dry-run', 'only say what would be done'],
+  ['--since <time>', 'undo all changes by users since a duration ago (90m, 2d) or a time (14:05, 2026-01-31)'],
+  ['-n, --namespace <name>', 'only include changes in this namespace'],
+  ['--dry-run', 'show what would change, without changing it'],
   yesFlag,
-  ['--force', 'also what somebody else has changed since, and even if a new Pod could not start'],
+  ['--force', 'also overwrite later changes by others, and continue even if a new Pod could not start'],
   jsonFlag,
   ...targetFlags,
 ] as const
@@ -43,7 +43,7 @@ const ask = (context: CliContext, flags: UndoFlags, wish: Wish, isDone: boolean)
 async function settledPlan(context: CliContext, flags: UndoFlags, wish: Wish): Promise<UndoView> {
   let plan = await ask(context, flags, wish, false)
   if (plan.going.length === 0 || flags.dryRun === true) return plan
-  context.err(`${plan.going.join(', ')}: still being deleted, and can only come back after that. Waiting...`)
+  context.err(`${plan.going.join(', ')}: still being deleted, and can only be restored afterwards. Waiting...`)
   const isGone = await pollUntil(
     async () => {
       plan = await ask(context, flags, wish, false)
@@ -57,7 +57,7 @@ async function settledPlan(context: CliContext, flags: UndoFlags, wish: Wish): P
 
 export const undoVerb = defineVerb({
   usage: 'undo [what] [name]',
-  summary: 'take back the last change of a person, the change of this number, or the last one of an object (KIND/NAME)',
+  summary: 'undo the last change by a user, a change by its number, or the last change to an object (KIND/NAME)',
   changes: true,
   flags: undoFlags,
   examples: ['shoal undo', 'shoal undo namespace/shop', 'shoal undo 48213 --dry-run', 'shoal undo --since 1h -n shop'],
@@ -73,7 +73,7 @@ export const undoVerb = defineVerb({
     if (!isJson || isDry || plan.steps.length === 0) say(plan, false)
     if (isDry) {
       if (plan.going.length > 0 && !isJson)
-        context.out(`Still being deleted, and can only come back after that: ${plan.going.join(', ')}`)
+        context.out(`Still being deleted, and can only be restored afterwards: ${plan.going.join(', ')}`)
       return 0
     }
     if (plan.steps.length === 0) return plan.conflicts.length === 0 ? 0 : 1

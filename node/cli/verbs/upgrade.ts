@@ -163,9 +163,7 @@ function conclude(context: CliContext, status: UpgradeStatus | undefined, isAbor
   const failed =
     machines.length > fewMachines ? machines.filter((machine) => machine.failed).map(({ name }) => name) : []
   if (failed.length > 0)
-    context.out(
-      `${someOf(failed)}: not upgraded. \`shoal upgrade --status\` says why; when that is mended, upgrade again`,
-    )
+    context.out(`${someOf(failed)}: not upgraded. \`shoal upgrade --status\` says why. Fix the cause and upgrade again`)
   const fitting = tellOthers(context, status?.otherProcessors)
   const all = failed.length === 0 ? fitting : 'all others'
   context.out(
@@ -179,17 +177,18 @@ function conclude(context: CliContext, status: UpgradeStatus | undefined, isAbor
 export const upgradeVerb = defineVerb({
   usage: 'upgrade [file]',
   summary:
-    'bring all machines of the cluster to another version, one after the other (of many, several at a time), while Pods run on; back again if one fails. Without a file: to the version of this command',
+    "upgrade all nodes to this command's version or to an archive, while Pods keep running; rolls back on failure",
+  details: 'Nodes are upgraded one at a time, or in batches in a large cluster.',
   changes: (flags) => flags.status !== true,
   flags: [
     ['--arch <name>', 'in a cluster with both architectures, the one to upgrade: amd64 or arm64'],
-    ['--status', 'show how far the last upgrade is'],
-    ['--json', 'with --status: as JSON'],
-    ['--abort', 'end the upgrade that is under way: all go back to the version that they had'],
+    ['--status', 'show the progress of the last upgrade'],
+    ['--json', 'with --status: print JSON'],
+    ['--abort', 'abort the running upgrade, and return all nodes to their previous version'],
     ...targetFlags,
   ],
   examples: [
-    './shoal upgrade            # from a clone, to its version',
+    './shoal upgrade            # in a clone: upgrade to its version',
     'shoal bundle shoal.tar.gz && shoal upgrade shoal.tar.gz',
     'shoal upgrade --status',
   ],
@@ -218,9 +217,7 @@ export const upgradeVerb = defineVerb({
         context.out(`${tellOthers(context, otherProcessors)} run this build of version ${version} already`)
         return 0
       }
-      progress.step(
-        `the package of version ${version} is with the peers; they go on by themselves if this command ends`,
-      )
+      progress.step(`the package of version ${version} is uploaded; the upgrade continues if you stop this command`)
     }
     return conclude(context, await follow(context, flags, progress), flags.abort === true)
   },

@@ -25,7 +25,7 @@ const isVolumeName = (text: string): boolean => /^pvc-[a-z0-9-]+$/.test(text)
 export const volumeBackupVerb = defineVerb({
   usage: 'volume backup <claim> [target]',
   summary:
-    'save what is in the volume of a claim, or in one that is set aside, into a file, a folder or a bucket, or - for a pipe; its Pods go on',
+    "archive a claim's volume, or one that is set aside, to a file, folder, bucket or standard output (-); its Pods keep running",
   flags: targetFlags,
   examples: [
     'shoal volume backup default/data-counter-1',
@@ -48,8 +48,7 @@ export const volumeBackupVerb = defineVerb({
 
 export const volumeRestoreVerb = defineVerb({
   usage: 'volume restore <claim> <source>',
-  summary:
-    'put what was saved in place of all that is in the volume of a claim; from a file, a pipe (-), or the newest in a folder or bucket',
+  summary: "replace a claim's data from a file, standard input (-), or the newest archive in a folder or bucket",
   changes: true,
   flags: [yesFlag, ...targetFlags],
   examples: ['shoal volume restore default/data-counter-1 /mnt/nas/backups'],
@@ -69,7 +68,7 @@ export const volumeRestoreVerb = defineVerb({
         : (await sourceAt(context, given, { prefix: volumePrefix(claim), isFile: isArchiveName, choose })).open
     // Names the cluster before the question.
     await findTarget(context, flags)
-    context.out(`All that is in the volume of ${claim} now is replaced.`)
+    context.out(`All data in the volume of ${claim} will be replaced.`)
     if (!(await confirmed(flags, 'volume restore', claim))) {
       context.out('Nothing was done.')
       return 1
@@ -93,7 +92,7 @@ export const volumeRestoreVerb = defineVerb({
 
 export const volumeRevertVerb = defineVerb({
   usage: 'volume revert <claim>',
-  summary: 'bring back the data that `shoal volume restore` replaced in the last three days; the present data is kept',
+  summary: 'undo a `shoal volume restore` of the last three days; the current data is kept',
   changes: true,
   flags: [['--steps <count>', 'how many kept versions to go back (default: 1)'], ...targetFlags],
   examples: ['shoal volume revert default/data-counter-1'],

@@ -31,12 +31,12 @@ export function describeVolumes(volumes: readonly ListedVolume[]): readonly stri
 export function describeLoss(volume: ListedVolume): readonly string[] {
   const users = volume.pods.map((pod) => pod.name).join(', ')
   const fate = volume.reclaimPolicy === 'Delete'
-    ? `Should ${volume.peer} come back, the folder of ${volume.volume} is deleted there.`
-    : `Should ${volume.peer} come back, the folder stays there, and ${volume.volume} as Released.`
-  const copied = `It has a copy (${copyCell(volume.copy)}); to go on from that instead: shoal volume recover ${volume.claim}. Given up, it is set aside with its copies.`
+    ? `If ${volume.peer} returns, the folder of ${volume.volume} is deleted there.`
+    : `If ${volume.peer} returns, the folder is kept there, and ${volume.volume} remains as Released.`
+  const copied = `It has a copy (${copyCell(volume.copy)}); to recover from it instead: shoal volume recover ${volume.claim}. If you abandon the volume, it is set aside with its copies.`
   return [
     `${volume.claim}: ${volume.size} of class ${volume.storageClass || '-'}, made ${volume.age} ago, on the peer ${peerWords(volume.peer, volume.peerState)}; used by ${users || 'no Pod'}.`,
-    `Given up, everything that was written to it is lost to its Pods: the claim is made anew, empty, on another peer.`,
+    `If you abandon it, its Pods lose all of its data. The claim is recreated empty on another node.`,
     volume.copy?.ageMs === undefined ? fate : copied,
   ]
 }
@@ -57,7 +57,7 @@ function remade(context: CliContext, flags: TargetFlags, before: ListedVolume): 
 
 export const volumeListVerb = defineVerb({
   usage: 'volume list',
-  summary: 'claims, and the peers that have their data',
+  summary: 'list claims and the nodes that store their data',
   flags: [jsonFlag, ...targetFlags],
   examples: ['shoal volume list'],
   run: async (context, _args, flags) => {
@@ -69,9 +69,9 @@ export const volumeListVerb = defineVerb({
 
 export const volumeAbandonVerb = defineVerb({
   usage: 'volume abandon <claim>',
-  summary: 'give up the data of a claim whose peer is gone for good; it begins empty elsewhere',
+  summary: "give up a claim's data on a permanently lost node, and recreate the claim empty",
   changes: true,
-  flags: [yesFlag, ['--force', 'though its peer is alive'], ...targetFlags],
+  flags: [yesFlag, ['--force', 'abandon the data even if its node is running'], ...targetFlags],
   examples: ['shoal volume abandon default/data-counter-1'],
   run: async (context, [claim], flags) => {
     checkClaim(claim)
@@ -89,8 +89,8 @@ export const volumeAbandonVerb = defineVerb({
     await askDaemon(context, flags, request)
     if (volume === undefined) throw requestRefused.make({ message: `the claim ${claim} was made a moment ago` })
     context.out((await remade(context, flags, volume))
-      ? `${claim} is made anew and gets an empty volume where its Pod goes.`
-      : `${claim} is given up, and is made anew as soon as no Pod uses the old one any more: ${volume.pods.map((pod) => `${pod.name} on ${pod.node || 'no peer'}`).join(', ')}.`)
+      ? `${claim} is recreated, and gets an empty volume where its Pod runs.`
+      : `${claim} is abandoned, and will be recreated when no Pod uses it: ${volume.pods.map((pod) => `${pod.name} on ${pod.node || 'no peer'}`).join(', ')}.`)
     return 0
   },
 })

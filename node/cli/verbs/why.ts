@@ -143,12 +143,12 @@ async function answerAsJson(context: CliContext, flags: TargetFlags, question: Q
 
 export const whyVerb = defineVerb({
   usage: 'why [what]',
-  summary: 'why a URL, a workload or anything else does not work, and what to do about it',
+  summary: 'explain why a URL, workload or other object does not work, and how to fix it',
   flags: [
     ...clusterFlags,
     jsonFlag,
-    ['-n, --namespace <name>', 'default: default for an object, and all for a URL or nothing'],
-    ['--since <time>', 'list the problems since then, with their start and end: 12h, 2d, 14:05 or 2026-01-31'],
+    ['-n, --namespace <name>', 'the namespace (default: `default` for an object, otherwise all)'],
+    ['--since <time>', 'list past problems since a duration ago (12h, 2d) or a time (14:05, 2026-01-31)'],
   ],
   examples: [
     'shoal why',

@@ -219,7 +219,7 @@ wait $!
     const own = freshHome()
     const { status, stderr } = await signalUp(own, 'SIGINT', (said) => said.includes('machines run'))
     equal(status, 130)
-    match(stderr, /Interrupted[^]*`shoal up` goes on from here, `shoal down` stops it/)
+    match(stderr, /Interrupted[^]*`shoal up` continues, `shoal down` stops them/)
     const one = await TestCluster.upIn(own)
     await one.kubectl.ok(['get', 'nodes'])
     await one.purge()

@@ -238,7 +238,7 @@ describe('e2e / a stolen machine', function () {
     equal(removed.status, 0, removed.stderr)
     match(
       removed.stdout,
-      /The cluster replaces the keys that are on its disk[.][^]*Kubeconfigs that were made there open nothing any more [(]shoal-admin[)]/,
+      /The cluster replaces the keys that are on its disk[.][^]*Kubeconfigs that it issued are no longer valid [(]shoal-admin[)]/,
     )
     match((await asAdministrator()).stderr, /made by a machine that was removed/)
     await eventually('status to show the rotation', async () => (await cluster.local.status(other)).rotation)

@@ -98,7 +98,7 @@ describe('e2e / volumes', function () {
     const given = cluster.shoal('volume', 'abandon', 'default/data-counter-0', '--yes', '--force')
     await kubectl('wait', '--for=jsonpath={.metadata.deletionTimestamp}', 'pvc/data-counter-0', '--timeout=20s')
     await kubectl('delete', 'pod', 'counter-0', '--grace-period=1')
-    match((await given).stdout, /data-counter-0 is made anew/)
+    match((await given).stdout, /data-counter-0 is recreated/)
     await eventually('two counters again', async () => (await cluster.readyPods('app=counter')).length === 2, 30_000)
     ok((await counted('counter-0'))[0] !== old)
     report('by then a volume given up and the counter begun anew', startMs)

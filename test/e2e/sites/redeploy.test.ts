@@ -72,7 +72,7 @@ describe('e2e / sites / redeploy', function () {
 
   it('asks at a terminal if the flags differ', async () => {
     const printed = await type(`echo no | V=good script -qec '"$SHOAL" deploy -e DEBUG=1' /dev/null`, 1)
-    match(printed, /last time: no -e; now: -e DEBUG[^]*Type shop to go on/)
+    match(printed, /last time: no -e; now: -e DEBUG[^]*Type shop to continue/)
   })
 
   it('rolls the files back with the service', async () => {

@@ -19,6 +19,11 @@ describe('cli / program', () => {
     deepEqual(await command.run(), help)
   })
 
+  it('describes every group of verbs', async () => {
+    const parents = new Set(verbs.flatMap(({ usage }) => /^(\S+) [a-z]/.exec(usage)?.[1] ?? []))
+    for (const word of parents) match((await command.run(word, '--help')).out.join('\n'), /^Usage: .*\n\n[a-z]/, word)
+  })
+
   it('says which version it is', async () => {
     const { version }: { readonly version: string } = JSON.parse(readFileSync('package.json', 'utf8'))
     deepEqual(await command.run('--version'), { status: 0, out: [`shoal ${version}`], err: [] })

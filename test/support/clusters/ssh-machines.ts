@@ -247,7 +247,7 @@ export class SshMachines {
     let answered = 0
     child.stdout.setEncoding('utf8').on('data', (text: string) => {
       stdout += text
-      const asked = stdout.match(/Password of sudo|\[Y\/n\]/g)?.length ?? 0
+      const asked = stdout.match(/Password for sudo|\[Y\/n\]/g)?.length ?? 0
       if (asked > answered) child.stdin.write(`${answers[answered++] ?? ''}\r`)
     })
     await once(child, 'close')

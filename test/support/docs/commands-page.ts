@@ -40,6 +40,7 @@ function section(verb: Verb): string {
   const takesTarget = targetFlags.every((flag) => verb.flags.includes(flag))
   const own = takesTarget ? verb.flags.filter((flag) => !isTargetFlag(flag)) : verb.flags
   const parts = [`## ${nameOf(verb)}`, `\`shoal ${verb.usage}\``, sentence(escaped(verb.summary))]
+  if (verb.details !== undefined) parts.push(escaped(verb.details))
   if (own.length > 0) parts.push(flagTable(own))
   if (takesTarget) parts.push(`It takes the flags for [choosing the daemon](${anchorOf(targetHeading)}).`)
   if (verb.takesOptions === true) parts.push('It takes every [option of the daemon](options.md) as a flag.')

@@ -34,7 +34,7 @@ export async function awaitData(
   let isWell = true
   let isComplete = true
   const needsCommand = folderIdleMs !== undefined
-  const advice = needsCommand ? 'Leave this command running.' : 'It goes on if you end this command.'
+  const advice = needsCommand ? 'Leave this command running.' : 'This continues if you stop the command.'
   if (awaited.size > 0) context.out(`The volumes are being filled, and their Pods wait for that. ${advice}`)
   while (awaited.size > 0) {
     const filling = await askDaemon(context, flags, controlRoutes.fillingVolumes.request())

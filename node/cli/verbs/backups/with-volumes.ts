@@ -37,8 +37,8 @@ export function describeWithVolumes(
       ? ['No claim has a volume of local-path, so there is no data to save.']
       : []),
     missing.length === 0
-      ? 'It opens in any cluster, and only by its passphrase.'
-      : `The backup is not whole: it lacks ${missing.join(' and ')}.`,
+      ? 'Any cluster can restore it with the passphrase.'
+      : `The backup is incomplete: it lacks ${missing.join(' and ')}.`,
   ]
 }
 

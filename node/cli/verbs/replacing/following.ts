@@ -24,7 +24,7 @@ import { volumeNotReplaced, volumesStay } from './errors.ts'
 /** Of the verbs that give a claim another volume. */
 export const toFlag = [
   '--to <peer>',
-  'the peer that gets the volume (default: one that fits its Pods, if possible one with a copy)',
+  'the destination node (default: one that fits the Pods, preferably one with a copy)',
 ] as const
 
 /** Terabytes over a line at home take days. */

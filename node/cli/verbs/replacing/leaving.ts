@@ -15,7 +15,7 @@ import { ifUnknownRoute, moveVolumesOff, news } from './following.ts'
 export const leaveFlags = [
   [
     '--force',
-    'at once: without moving its volumes or waiting for new Pods, and though it has images or copies that are nowhere else',
+    'leave immediately, without moving volumes or waiting for new Pods, even if no other node has its images or copies',
   ],
   ...socketFlags,
 ] as const

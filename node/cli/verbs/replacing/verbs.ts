@@ -49,7 +49,7 @@ const wishOf = (report: ClaimReport, choice: Choice): Wish => ({
 
 const volumeCopiesVerb = defineVerb({
   usage: 'volume copies <claim>',
-  summary: 'the copies of a claim, and its volumes that are set aside',
+  summary: "list a claim's copies and the volumes that it has set aside",
   flags: [jsonFlag, ...targetFlags],
   examples: ['shoal volume copies default/data-db-0'],
   run: async (context, [claim], flags) => {
@@ -77,10 +77,10 @@ const volumeCopiesVerb = defineVerb({
 
 const volumeRecoverVerb = defineVerb({
   usage: 'volume recover <claim>',
-  summary: 'start a claim from its newest copy, or a chosen one; the volume that it has is set aside',
+  summary: 'recover a claim from a copy, and set its current volume aside',
   changes: true,
   flags: [
-    ['--from <name>', 'a copy, or a volume that is set aside, as `shoal volume copies` names them'],
+    ['--from <name>', 'a copy or volume that `shoal volume copies` lists (default: the newest copy)'],
     toFlag,
     yesFlag,
     ...targetFlags,
@@ -102,7 +102,7 @@ const volumeRecoverVerb = defineVerb({
       const its = choiceOf(sibling.claim, sibling.volumes, newest)
       const key = keyOf(sibling.claim)
       if (its === undefined)
-        lines.push(`Its Pod also needs ${key}, which has no copy. To begin that empty: shoal volume abandon ${key}`)
+        lines.push(`Its Pod also needs ${key}, which has no copy. To recreate it empty: shoal volume abandon ${key}`)
       else if (from !== undefined) lines.push(`Its Pod also needs ${key}. Afterwards: shoal volume recover ${key}`)
       else {
         lines.push(
@@ -120,7 +120,7 @@ const volumeRecoverVerb = defineVerb({
 
 const volumeMoveVerb = defineVerb({
   usage: 'volume move <claim>',
-  summary: 'move the volume of a claim to another peer, with all its data; its Pods stop only for the last changes',
+  summary: "move a claim's volume to another node; its Pods stop only while the last changes are copied",
   changes: true,
   flags: [toFlag, yesFlag, ...targetFlags],
   examples: ['shoal volume move default/data-db-0', 'shoal volume move default/data-db-0 --to beta'],
@@ -143,7 +143,7 @@ const volumeMoveVerb = defineVerb({
 
 const volumeCancelVerb = defineVerb({
   usage: 'volume cancel <claim>',
-  summary: 'end a move or a recovery that has not finished; the claim keeps its volume',
+  summary: 'cancel an unfinished move or recovery; the claim keeps its volume',
   changes: true,
   flags: targetFlags,
   examples: ['shoal volume cancel default/data-db-0'],
@@ -167,7 +167,7 @@ const volumeDiscardVerb = defineVerb({
     const found = setAside.find((one) => one.volume === volume)
     // Whatever is wrong with it, the daemon says.
     if (found !== undefined) {
-      const what = `${volume} on ${peerWords(found.peer, found.peerState)} was set aside ${found.age} ago. It may hold data that ${found.claim} has not.`
+      const what = `${volume} on ${peerWords(found.peer, found.peerState)} was set aside ${found.age} ago. It may contain data that ${found.claim} does not have.`
       if (!(await agrees(context, flags, [what], { command: 'volume discard', word: found.claim }))) return 1
     }
     await askDaemon(context, flags, controlRoutes.discardVolume.request({ body: { volume } }))

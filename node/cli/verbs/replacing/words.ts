@@ -39,9 +39,7 @@ export function podWarnings(reports: readonly ClaimReport[]): readonly string[] 
     .filter(({ peerState }) => peerState === 'alive')
     .flatMap(({ pods }) => pods)
     .filter(({ isReplaced }) => !isReplaced)
-  return [
-    ...new Set(bare.map(({ name }) => `The Pod ${name} is deleted, and has no controller that would make it again.`)),
-  ]
+  return [...new Set(bare.map(({ name }) => `The Pod ${name} will be deleted, and has no controller to recreate it.`))]
 }
 
 /** All that a claim can come back with. */
@@ -75,7 +73,7 @@ export function describeCopies(report: ClaimReport): readonly string[] {
     ...(rows.length === 0 ? [] : ['', ...table([['COPY', 'AGE', 'TAKEN', 'SIZE', 'HELD BY', ''], ...rows])]),
     ...(asideRows.length === 0 ? [] : ['', ...table([['SET ASIDE', 'SINCE', 'PEER'], ...asideRows])]),
     '',
-    `To go on from one of these: shoal volume recover ${keyOf(claim)} --from <its name>`,
+    `To recover from one of these: shoal volume recover ${keyOf(claim)} --from <its name>`,
   ]
 }
 

@@ -8,7 +8,7 @@ const audit = (): Promise<typeof import('../../team/audit.ts')> => import('../..
 
 const setupVerb = defineVerb({
   usage: 'audit setup [file]',
-  summary: "record who does what, by a ready-made policy or by a file with Kubernetes' Policy",
+  summary: 'enable the audit log, with the default policy or a Kubernetes Policy file',
   changes: true,
   flags: auditSetupFlags,
   examples: ['shoal audit setup', 'shoal audit setup policy.yaml --megabytes 1000'],
@@ -19,7 +19,7 @@ const setupVerb = defineVerb({
 
 const logVerb = defineVerb({
   usage: 'audit log',
-  summary: 'the recorded requests of all peers, by time',
+  summary: 'show the recorded requests of all nodes, sorted by time',
   flags: auditLogFlags,
   examples: [
     'shoal audit log --since 1h --user ann',
@@ -31,7 +31,7 @@ const logVerb = defineVerb({
 
 const policyVerb = defineVerb({
   usage: 'audit policy',
-  summary: 'print the policy that is in effect',
+  summary: 'print the current audit policy',
   flags: clusterFlags,
   examples: ['shoal audit policy > policy.yaml'],
   run: connected(async ({ context, connection }) => (await audit()).showPolicy(context, connection)),
@@ -39,7 +39,7 @@ const policyVerb = defineVerb({
 
 const offVerb = defineVerb({
   usage: 'audit off',
-  summary: 'record no more; what is recorded stays',
+  summary: 'disable the audit log, and keep the recorded events',
   changes: true,
   flags: clusterFlags,
   examples: ['shoal audit off'],

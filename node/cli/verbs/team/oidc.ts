@@ -10,7 +10,7 @@ const login = (): Promise<typeof import('../../team/login.ts')> => import('../..
 
 const setupVerb = defineVerb({
   usage: 'oidc setup [file]',
-  summary: "let people sign in at an OpenID provider, named by flags or by Kubernetes' AuthenticationConfiguration",
+  summary: 'configure an OpenID provider with flags or a Kubernetes AuthenticationConfiguration file',
   changes: true,
   flags: oidcSetupFlags,
   examples: [
@@ -24,7 +24,7 @@ const setupVerb = defineVerb({
 
 const kubeconfigVerb = defineVerb({
   usage: 'oidc kubeconfig',
-  summary: 'print the kubeconfig for the whole team: it has no secret, and each signs in with the browser',
+  summary: 'print a kubeconfig for the whole team; it has no secret, and users sign in with their browser',
   flags: oidcKubeconfigFlags,
   examples: ['shoal oidc kubeconfig > team.kubeconfig'],
   run: connected(async ({ context, connection, flags }) =>
@@ -34,7 +34,7 @@ const kubeconfigVerb = defineVerb({
 
 const statusVerb = defineVerb({
   usage: 'oidc status',
-  summary: 'the providers, and whether a peer gets their keys',
+  summary: 'list the providers, and show whether their keys can be fetched',
   flags: [jsonFlag, ...clusterFlags],
   examples: ['shoal oidc status'],
   run: connected(async ({ context, connection, flags }) =>
@@ -52,7 +52,7 @@ const configVerb = defineVerb({
 
 const removeVerb = defineVerb({
   usage: 'oidc remove',
-  summary: 'believe no provider any more; their tokens and sessions end at once',
+  summary: 'remove all providers; their tokens and sessions stop working immediately',
   changes: true,
   flags: clusterFlags,
   examples: ['shoal oidc remove'],
@@ -61,7 +61,7 @@ const removeVerb = defineVerb({
 
 const tokenVerb = defineVerb({
   usage: 'oidc token',
-  summary: "sign in and print the token for kubectl; the team's kubeconfig calls this",
+  summary: "sign in and print a token for kubectl; the team's kubeconfig runs this command",
   flags: oidcTokenFlags,
   examples: ['shoal oidc token --issuer https://id.example.org --client-id shoal'],
   run: async (context, _args, flags) => {
@@ -72,7 +72,7 @@ const tokenVerb = defineVerb({
 
 const logoutVerb = defineVerb({
   usage: 'oidc logout',
-  summary: 'forget your tokens on this machine',
+  summary: 'delete your cached tokens from this machine',
   flags: [],
   examples: ['shoal oidc logout'],
   run: async (context) => {

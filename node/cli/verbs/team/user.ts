@@ -8,7 +8,7 @@ const users = (): Promise<typeof import('../../team/users.ts')> => import('../..
 
 const addVerb = defineVerb({
   usage: 'user add <name>',
-  summary: 'print a kubeconfig for a person, with a role and an end',
+  summary: 'print a personal kubeconfig with a role and an expiry time',
   changes: true,
   flags: userAddFlags,
   examples: [
@@ -22,7 +22,7 @@ const addVerb = defineVerb({
 
 const listVerb = defineVerb({
   usage: 'user list',
-  summary: 'who has a personal kubeconfig, with which role, and until when',
+  summary: 'list personal kubeconfigs with their roles and expiry times',
   flags: [jsonFlag, ...clusterFlags],
   examples: ['shoal user list'],
   run: connected(async ({ context, connection, flags }) => (await users()).listUsers(context, connection, flags)),
@@ -30,7 +30,7 @@ const listVerb = defineVerb({
 
 const revokeVerb = defineVerb({
   usage: 'user revoke <name>',
-  summary: 'take back all kubeconfigs of a person, or one by its id; open watches and shells end too',
+  summary: "revoke all of a user's kubeconfigs, or one by its ID; this also closes their watches and shells",
   changes: true,
   flags: clusterFlags,
   examples: ['shoal user revoke ann'],

@@ -113,7 +113,7 @@ async function stepsFor(context: CliContext, flags: UninstallFlags, project: str
 /** Never goes through a kubeconfig, and leaves kubeconfigs alone. */
 export const uninstallVerb = defineVerb({
   usage: 'uninstall',
-  summary: 'remove Shoal from this machine; a node leaves its cluster first, and data is kept unless --purge',
+  summary: 'leave the cluster and remove Shoal from this machine, but keep its data',
   flags: uninstallFlags,
   examples: ['shoal uninstall', 'shoal uninstall --purge --yes'],
   run: async (context, _args, flags) => {

@@ -12,7 +12,7 @@ import { countWords, sizeCell } from '../../volume-words.ts'
 
 const nothingKept = 'No data of deleted volumes is kept.'
 const purgeWarning =
-  'This data is deleted for good: `shoal undo` then brings these claims back empty, or from their copies, which stay for three more days.'
+  'This data will be permanently deleted. `shoal undo` can then restore these claims only empty, or from their copies, which are kept for three more days.'
 
 async function deletedOf(context: CliContext, flags: TargetFlags): Promise<readonly DeletedVolumeStatus[]> {
   return (await askDaemon(context, flags, controlRoutes.deletedVolumes.request())).deleted
@@ -38,7 +38,7 @@ function meant(deleted: readonly DeletedVolumeStatus[], what: string): readonly 
 
 export const volumeDeletedVerb = defineVerb({
   usage: 'volume deleted',
-  summary: 'the data of deleted claims that `shoal undo` can still bring back',
+  summary: 'list deleted claims whose data `shoal undo` can still restore',
   flags: [jsonFlag, ...targetFlags],
   examples: ['shoal volume deleted'],
   run: async (context, _args, flags) => {
@@ -58,9 +58,9 @@ export const volumeDeletedVerb = defineVerb({
 
 export const volumePurgeVerb = defineVerb({
   usage: 'volume purge [claim]',
-  summary: 'delete for good what is kept of a deleted claim or volume, or of all claims of a namespace (shop/)',
+  summary: 'permanently delete the retained data of a deleted claim or volume, or of a namespace (shop/)',
   changes: true,
-  flags: [['--all', 'of all deleted claims'], yesFlag, ...targetFlags],
+  flags: [['--all', 'purge all deleted claims'], yesFlag, ...targetFlags],
   examples: ['shoal volume purge shop/data-db-0', 'shoal volume purge shop/', 'shoal volume purge --all'],
   run: async (context, [what], flags) => {
     if ((what === undefined) !== (flags.all === true))

@@ -16,8 +16,8 @@ const noEntries =
 
 const accessLogFlags = [
   ['-n, --namespace <name>', 'the namespace or project (default: all)'],
-  ['--since <time>', 'a duration (90m, 2d) or a time (14:05, 2026-01-31)'],
-  ['--until <time>', 'the same for the end'],
+  ['--since <time>', 'show requests since a duration ago (90m, 2d) or a time (14:05, 2026-01-31)'],
+  ['--until <time>', 'show only requests before this time, in the same formats'],
   ['--tail <n>', `the number of requests (default: ${defaultTail}; with --since, the maximum of ${maxAccessLogLines})`],
   ['--json', 'print all fields, one request per line'],
   ...clusterFlags,

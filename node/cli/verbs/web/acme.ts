@@ -16,7 +16,7 @@ const ownObjects = { namespace: acmeNamespace, labelSelector: acmeLabel }
 
 const setupVerb = defineVerb({
   usage: 'acme setup',
-  summary: 'make or change the account by which hosts get their certificates',
+  summary: 'create or change the account that obtains certificates',
   changes: true,
   flags: [...accountFlags, ...authorityFlags, ...clusterFlags],
   examples: [
@@ -43,7 +43,7 @@ function certificateLines(certificates: readonly HostCertificate[]): readonly st
 
 const statusVerb = defineVerb({
   usage: 'acme status',
-  summary: 'the account, its certificates, and what stands in their way',
+  summary: 'show the account, its certificates and any problems',
   flags: [jsonFlag, ...clusterFlags],
   examples: ['shoal acme status'],
   run: (context, _args, flags) =>
@@ -91,7 +91,7 @@ const statusVerb = defineVerb({
 
 const retryVerb = defineVerb({
   usage: 'acme retry',
-  summary: 'try failed orders again now, after you have mended their cause',
+  summary: 'retry failed orders now, after you have fixed the cause',
   changes: true,
   flags: clusterFlags,
   examples: ['shoal acme retry'],
@@ -101,7 +101,7 @@ const retryVerb = defineVerb({
       if (settings === undefined) throw noAccount.make({})
       await writeSettings(client, anew(settings))
       context.out(
-        'Failed orders are tried again, except where the authority has named a time. `shoal acme status` shows how it goes.',
+        'Failed orders are being retried, unless the authority has asked to wait. `shoal acme status` shows the progress.',
       )
       return 0
     }),
@@ -109,7 +109,7 @@ const retryVerb = defineVerb({
 
 const removeVerb = defineVerb({
   usage: 'acme remove',
-  summary: 'forget the account and its key; certificates stay, and are not renewed',
+  summary: 'delete the account and its key; certificates are kept but no longer renewed',
   changes: true,
   flags: [yesFlag, ...clusterFlags],
   examples: ['shoal acme remove'],
@@ -117,7 +117,7 @@ const removeVerb = defineVerb({
     withClient(context, flags, async (client) => {
       if ((await settingsIn(client)) === undefined) throw noAccount.make({})
       context.out(
-        'Without the account no certificate is renewed: each host keeps the one that it has, also after that has expired.',
+        'Without the account, certificates are not renewed. Each host keeps its current certificate, even after it expires.',
       )
       if (!(await confirmed(flags, 'acme remove', 'remove'))) return 1
       await client.resource(secrets).delete(accountName, acmeNamespace).catch(ifNotFound(undefined))

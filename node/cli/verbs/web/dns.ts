@@ -46,7 +46,7 @@ export const dnsVerbs: readonly Verb[] = [
   }),
   defineVerb({
     usage: 'dns unassign <host>',
-    summary: 'withdraw an assignment',
+    summary: 'remove the reservation of a host or wildcard',
     changes: true,
     flags: clusterFlags,
     examples: ["shoal dns unassign '*.example.org'"],
@@ -54,7 +54,7 @@ export const dnsVerbs: readonly Verb[] = [
   }),
   defineVerb({
     usage: 'dns resume',
-    summary: 'continue updates that stopped because other records changed',
+    summary: 'resume updates that stopped because other records changed',
     changes: true,
     flags: [yesFlag, ...clusterFlags],
     examples: ['shoal dns resume'],
@@ -62,7 +62,7 @@ export const dnsVerbs: readonly Verb[] = [
   }),
   defineVerb({
     usage: 'dns remove',
-    summary: 'forget the provider and its token; the records stay',
+    summary: 'remove the provider and its token, but keep the records',
     changes: true,
     flags: [yesFlag, ...clusterFlags],
     examples: ['shoal dns remove'],

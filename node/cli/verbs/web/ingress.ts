@@ -24,13 +24,13 @@ import { table } from '../../table.ts'
 import { defineVerb, type Flags } from '../../verb.ts'
 
 const ingressFlags = [
-  ['--also-serve <classes>', 'serve the Ingresses of these classes too, such as nginx; or none'],
+  ['--also-serve <classes>', 'also serve Ingresses of these classes, such as nginx; `none` resets it'],
   [
     '--trusted-proxies <networks>',
-    'load balancers before the peers that may say who the client is, with commas between; or none',
+    "a comma-separated list of load balancers that may report the client's address; `none` resets it",
   ],
-  ['--proxy-protocol <on|off>', 'they say it by the PROXY protocol, and not by X-Forwarded-For'],
-  ['--dry-run', 'show what would follow, and change nothing'],
+  ['--proxy-protocol <on|off>', "read the client's address from the PROXY protocol instead of X-Forwarded-For"],
+  ['--dry-run', 'show what would change, without changing it'],
   ...clusterFlags,
 ] as const
 type IngressFlags = Flags<typeof ingressFlags>
@@ -128,8 +128,7 @@ function settingLines(own: IngressClass): readonly string[] {
 
 export const ingressVerb = defineVerb({
   usage: 'ingress',
-  summary:
-    'show or change what holds for the proxy of Ingresses and Gateways, and name the annotations that it does not honour',
+  summary: 'show or change the proxy settings for Ingresses and Gateways, and list unsupported annotations',
   changes: (flags) => Object.keys(changesOf(flags)).length > 0,
   flags: ingressFlags,
   examples: [

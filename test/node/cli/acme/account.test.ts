@@ -92,7 +92,7 @@ describe('cli / acme / account', () => {
       err: (line: string) => void warnings.push(line),
     }
     await ensureAccount(context, rig.client, { email: 'third@example.test' }).finally(() => command.end())
-    match(warnings.join(), /has an account for certificates already/)
+    match(warnings.join(), /already has an ACME account/)
     equal(rig.store.settings()?.email, 'you@example.test')
   })
 

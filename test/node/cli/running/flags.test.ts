@@ -13,7 +13,7 @@ const refusals = {
   'ps --status up': /one of created, running/,
   'ls --filter a=b': /name=VALUE/,
   'logs --since 1h': /a service or -p/,
-  'logs web --peer 2': /log of a daemon/,
+  'logs web --peer 2': /the daemon log/,
   'logs web db --index 1': /exactly one service/,
   'cp web:/a db:/b': /one local path/,
   'cp ./a:b c': /one local path/,

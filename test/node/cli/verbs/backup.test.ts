@@ -86,7 +86,7 @@ describe('cli / verbs / backup and restore', () => {
     equal(status, 0)
     match(
       out.join('\n'),
-      /^1 object as of 2026-01-02T03:04:04Z are in .*home\.backup \(1 kB\)\nSecrets in it stay encrypted, and open only in this cluster/,
+      /^1 object as of 2026-01-02T03:04:04Z are in .*home\.backup \(1 kB\)\nOnly this cluster can decrypt its Secrets/,
     )
     match(readFileSync(path('home.backup'), 'latin1'), /^shoal-backup 1\n/)
     await command.ask('backup', command.directory)
@@ -97,7 +97,7 @@ describe('cli / verbs / backup and restore', () => {
     writeFileSync(path('words'), 'four words that nobody says\n')
     const { out } = await command.ask('backup', path('sealed.backup'), '--keys', '--passphrase-file', path('words'))
     deepEqual(saved, [{ passphrase: 'four words that nobody says', keys: true }])
-    match(out.join('\n'), /only by its passphrase/)
+    match(out.join('\n'), /with the passphrase/)
     await command.ask('restore', path('sealed.backup'), '--passphrase-file', path('words'))
     equal(asked[0]?.passphrase, encodeURIComponent('four words that nobody says'))
     match(
@@ -207,7 +207,7 @@ describe('cli / verbs / backup and restore', () => {
         [
           `  with the data of shop/orders as of ${about.made} (5 kB)`,
           '  WITHOUT the data of shop/logs (its peer beta is gone)',
-          'The backup is not whole: it lacks 1 of 2 volumes.',
+          'The backup is incomplete: it lacks 1 of 2 volumes.',
         ],
       ],
     )

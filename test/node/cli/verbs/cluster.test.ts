@@ -83,7 +83,7 @@ describe('cli / verbs / cluster', () => {
       'POST /leave': () => Promise.resolve(void asked.push('leave')), 'DELETE /peers/*': ({ argument, query }) => Promise.resolve(void asked.push(`remove ${argument} ${query.get('force')}`)),
     })
     deepEqual((await command.ask('leave')).out, ['this peer has left the cluster'])
-    deepEqual((await command.ask('peer', 'remove', 'a/b')).out, ['a/b is removed', 'If its disk may come into other hands, replace the keys that are on it: shoal keys rotate'])
+    deepEqual((await command.ask('peer', 'remove', 'a/b')).out, ['a/b is removed', 'If someone else could read its disk, rotate the keys: shoal keys rotate'])
     match((await command.ask('peer', 'remove', 'b', '--force')).err.join(), /If b is only cut off, its Pods may still be writing/)
     deepEqual(asked, ['leave', 'remove a/b null', 'remove b true'])
   })
@@ -96,10 +96,10 @@ describe('cli / verbs / cluster', () => {
       'GET /keys/rotation': () => Promise.resolve({ stage: 'wished', tokenSecrets: ['ci/robot'], keepsKubeconfigs: true }),
     })
     deepEqual((await command.ask('peer', 'remove', 'b')).out, [
-      'b is removed', 'The cluster replaces the keys that are on its disk.', 'The present keys end five minutes after the new ones are there. These have to be made anew:',
+      'b is removed', 'The cluster replaces the keys that are on its disk.', 'The current keys expire five minutes after the new ones are created. You must recreate:',
       '  sessions of the dashboard: shoal dashboard', '  tokens that were made by hand: kubectl create token (Pods get theirs by themselves)',
       '  invitations (shoal token create): i1', '  copies outside the cluster of the tokens in these Secrets, which get new ones: ci/robot',
-      'Kubeconfigs that were made there open nothing any more (shoal-admin, eve). Make new ones: shoal kubeconfig',
+      'Kubeconfigs that it issued are no longer valid (shoal-admin, eve). Make new ones: shoal kubeconfig',
     ])
     deepEqual((await command.ask('peer', 'remove', 'b', '--keep-keys')).out, ['b is removed'])
     deepEqual(asked, [null, 'true'])
@@ -111,7 +111,7 @@ describe('cli / verbs / cluster', () => {
     deepEqual((await command.ask('peer', 'trust', 'a/b')).out, ['a/b is trusted: it gets the state and the keys, and may vote'])
     const { out } = await command.ask('peer', 'trust', 'beta', '--revoke')
     equal(out[0], 'beta is a guest: its daemon starts again, and deletes state and keys from its disk')
-    match(out[1] ?? '', /replace the keys.*: shoal keys rotate$/)
+    match(out[1] ?? '', /rotate the keys.*: shoal keys rotate$/)
     deepEqual(asked, [['a/b', { trusted: true }], ['beta', { trusted: false }]])
   })
 

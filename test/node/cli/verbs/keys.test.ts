@@ -40,7 +40,7 @@ describe('cli / verbs / keys', () => {
     deepEqual(wished, ['wished'])
     match(
       out.join('\n'),
-      /shoal dashboard\n.*kubectl create token.*\n.*shoal kubeconfig\n.*: open\n.*default\/robot\n[^]*the old ones end at 2026-01-01T00:00:00Z\n[^]*open nothing any more$/,
+      /shoal dashboard\n.*kubectl create token.*\n.*shoal kubeconfig\n.*: open\n.*default\/robot\n[^]*the old ones end at 2026-01-01T00:00:00Z\n[^]*are no longer valid$/,
     )
   }).timeout(10_000)
 

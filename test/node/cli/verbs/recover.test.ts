@@ -66,7 +66,7 @@ describe('cli / verbs / recover', () => {
     match(unasked.err.join('\n'), /a terminal to confirm on, or --yes/)
     const ran = await command.ask('recover', '--new-keys', '--yes')
     deepEqual([ran.status, asked], [0, 1])
-    match(ran.out.join(), /Make kubeconfigs anew/)
+    match(ran.out.join(), /Recreate kubeconfigs/)
   })
 
   it('gives up what was agreed apart', async () => {

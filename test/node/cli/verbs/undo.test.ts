@@ -101,12 +101,12 @@ describe('cli / verbs / undo and diff', () => {
     const { status, out } = await command.ask('undo', '--yes')
     equal(status, 0)
     deepEqual(out, [
-      'This takes back:',
+      'This undoes:',
       '  77  2026-01-31 14:05:09  shoal-admin (kubectl delete): deleted Namespace shop, and 2 objects with it',
       'To do that:',
       '  create Namespace shop',
       '  create PersistentVolumeClaim shop/data (it begins empty)',
-      'These do not come back:',
+      'These cannot be restored:',
       '  Job shop/once: it had ended',
       'Done:',
       '  created Namespace shop',

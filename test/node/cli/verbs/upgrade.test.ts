@@ -54,7 +54,7 @@ describe('cli / verbs / upgrade', () => {
         0,
         ['PACKAGE'],
         [
-          'the package of version 2.0.0 is with the peers; they go on by themselves if this command ends',
+          'the package of version 2.0.0 is uploaded; the upgrade continues if you stop this command',
           'alpha fetches the package',
           'alpha runs the new version',
           'all machines run version 2.0.0',

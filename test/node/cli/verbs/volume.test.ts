@@ -40,16 +40,16 @@ describe('cli / verbs / volume', () => {
     equal(status, 0)
     deepEqual(out, [
       'default/data-db-1: 64Mi of class local-path, made 3d ago, on the peer peer-2 (gone); used by db-1.',
-      'Given up, everything that was written to it is lost to its Pods: the claim is made anew, empty, on another peer.',
-      'Should peer-2 come back, the folder of pvc-c1 is deleted there.',
-      'default/data-db-1 is made anew and gets an empty volume where its Pod goes.',
+      'If you abandon it, its Pods lose all of its data. The claim is recreated empty on another node.',
+      'If peer-2 returns, the folder of pvc-c1 is deleted there.',
+      'default/data-db-1 is recreated, and gets an empty volume where its Pod runs.',
     ])
     deepEqual(asked, [{ claim: 'default/data-db-1', force: false }])
   })
 
   it('abandon names a copy before it asks', async () => {
     volumes = [summary({ copy: { everyMs: 300_000, holders: ['peer-1'], ageMs: 240_000, isOverdue: false, problems: [], lack: undefined } })]
-    match((await command.ask('volume', 'abandon', 'default/data-db-1')).out.join('\n'), /It has a copy \(4m old\); to go on from that instead: shoal volume recover default\/data-db-1/)
+    match((await command.ask('volume', 'abandon', 'default/data-db-1')).out.join('\n'), /It has a copy \(4m old\); to recover from it instead: shoal volume recover default\/data-db-1/)
   })
 
   it('does nothing without a yes, or for what is no claim', async () => {
