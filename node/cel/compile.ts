@@ -3,7 +3,7 @@
 import type { Checked } from './check.ts'
 import { costOf } from './costs.ts'
 import type { Overload } from './functions.ts'
-import { callCostMost } from './limits.ts'
+import { callCostMost, copiedItemsMost } from './limits.ts'
 import { found } from './standard.ts'
 import type { Call, Constant, Expression, Fold, ListLiteral, MapLiteral, Select, StructLiteral } from './syntax.ts'
 import type { Type } from './types.ts'
@@ -29,6 +29,7 @@ class Run {
   readonly variables: Variables
   readonly costMost: number
   cost = 0
+  #copiedItems = 0
   /** What loops and bindings name, the innermost last. */
   readonly locals: (() => Value)[] = []
 
@@ -40,6 +41,12 @@ class Run {
   pay(cost: number): void {
     this.cost += cost
     if (this.cost > this.costMost) throw new CostExceeded('operation cancelled: actual cost limit exceeded')
+  }
+
+  countCopied(items: number): void {
+    this.#copiedItems += items
+    if (this.#copiedItems > copiedItemsMost)
+      throw new CostExceeded(`operation cancelled: concatenated lists have more than ${copiedItemsMost} items`)
   }
 }
 
@@ -252,6 +259,7 @@ class Compiler {
       const overload = choose(overloads, values)
       const result = overload.call(...values)
       run.pay(costOf(overload.cost, values, result))
+      if (call.name === '_+_' && isList(result)) run.countCopied(result.length)
       return result
     }
   }

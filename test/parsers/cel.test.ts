@@ -172,6 +172,10 @@ describe('parsers / CEL', () => {
     throws(() => valueOf(`x${`.map(n, ${'['.repeat(200)}n${']'.repeat(200)})`.repeat(50)}`), /too complex/)
   })
 
+  it('cancels an evaluation that doubles a list at each step', () => {
+    throws(() => valueOf(`[x]${'.map(n, n + n)'.repeat(22)}.size() == 1 || true`), /concatenated lists/)
+  })
+
   it('reports thousands of mistakes in a short message', () => {
     const compiled = compileExpression(`[${'y,'.repeat(20_000)}]`, declarations)
     ok('problem' in compiled)
