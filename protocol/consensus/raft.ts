@@ -31,19 +31,13 @@ export interface RaftOptions {
 /** One peer's consensus. */
 export class Raft {
   readonly #core: RaftCore
-  readonly #keptEntries: number
-  readonly #keptBytes: number
-  readonly #maxUnsavedBytes: number
-  readonly #damagedQuietMs: number
+  readonly #limits: Required<RaftOptions>
   #startedMs: BootMs | undefined
   /** Who takes part, made anew when the configuration is another. */
   #members: { readonly configuration: Configuration | undefined; readonly peers: ReadonlySet<PeerId> } = { configuration: undefined, peers: new Set() }
 
   constructor(self: PeerId, recovered: RecoveredLog, random: Random, options: RaftOptions = {}) {
-    this.#keptEntries = options.keptEntries ?? keptEntries
-    this.#keptBytes = options.keptBytes ?? keptBytes
-    this.#maxUnsavedBytes = options.maxUnsavedBytes ?? maxUnsavedBytes
-    this.#damagedQuietMs = options.damagedQuietMs ?? damagedQuietMs
+    this.#limits = { keptEntries, keptBytes, maxUnsavedBytes, damagedQuietMs, ...options }
     this.#core = new RaftCore(self, recovered, random)
   }
 
@@ -238,7 +232,7 @@ export class Raft {
 
   /** Whether the disk keeps up with what comes from elsewhere; a full or hanging one would let the log grow in memory without end. */
   get hasRoom(): boolean {
-    return this.#core.unsavedBytes + this.#core.freshBytes < this.#maxUnsavedBytes
+    return this.#core.unsavedBytes + this.#core.freshBytes < this.#limits.maxUnsavedBytes
   }
 
   /** Entries known to be committed from elsewhere (gossip, fetch, answers). They must reach down to what is committed here. */
@@ -285,7 +279,7 @@ export class Raft {
   compact(durableIndex: LogIndex): void {
     const core = this.#core
     const limit = Math.min(durableIndex, core.emitted, core.stable)
-    const cut = core.log.compactionPoint(limit, this.#keptEntries, this.#keptBytes)
+    const cut = core.log.compactionPoint(limit, this.#limits.keptEntries, this.#limits.keptBytes)
     if (cut === undefined) return
     core.log.compact(cut)
     core.configurations.compact(cut)
@@ -328,7 +322,7 @@ export class Raft {
   /** True when it is time to ask how far a damaged peer must catch up. */
   get wantsCatchUp(): boolean {
     const core = this.#core
-    const quiet = this.#startedMs !== undefined && core.nowMs - this.#startedMs >= this.#damagedQuietMs
+    const quiet = this.#startedMs !== undefined && core.nowMs - this.#startedMs >= this.#limits.damagedQuietMs
     return !core.mayVote && core.catchUpTo === undefined && quiet
   }
 

@@ -355,7 +355,7 @@ const memoryMutants: readonly Mutant[] = [
   {
     name: 'a mirror takes what its full disk does not (P7)',
     file: raft,
-    find: 'return this.#core.unsavedBytes + this.#core.freshBytes < this.#maxUnsavedBytes',
+    find: 'return this.#core.unsavedBytes + this.#core.freshBytes < this.#limits.maxUnsavedBytes',
     replace: 'return true',
     hunts: scenario('mirrors whose disks are full (P7)'),
   },

@@ -31,6 +31,7 @@ interface Start {
   readonly configuration?: Configuration
   readonly mayVote?: boolean
   readonly keptEntries?: number
+  readonly keptBytes?: number
   /** All of it, in place of the above. */
   readonly recovered?: RecoveredLog
 }
@@ -38,7 +39,7 @@ interface Start {
 export function hand(start: Start = {}): Hand {
   const { term = 1, vote, entries = [], configuration = three, mayVote = true } = start
   const snapshot = { index: 0, term: 0, configuration }
-  const raft = new Raft('a', start.recovered ?? { hardState: { term, vote, commit: 0 }, snapshot, entries, mayVote }, seededRandom(7), start.keptEntries === undefined ? {} : { keptEntries: start.keptEntries })
+  const raft = new Raft('a', start.recovered ?? { hardState: { term, vote, commit: 0 }, snapshot, entries, mayVote }, seededRandom(7), start)
   const made: Hand = { raft, nowMs: 0, sent: [], committed: [], last: undefined }
   raft.tick(0, 0)
   drain(made)

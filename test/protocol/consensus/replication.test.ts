@@ -112,6 +112,17 @@ describe('protocol / consensus / replication', () => {
     })
   })
 
+  it('keeps fewer bytes of its log on a small machine', () => {
+    const kept = [lead({}), lead({ keptBytes: 35_000 })].map((h) => {
+      for (let i = 0; i < 10; i++) h.raft.propose({ peer: 'a', counter: i }, new Uint8Array(10_000))
+      drain(h)
+      accept(h, 'b', 11)
+      h.raft.compact(11)
+      return 12 - h.raft.firstIndex
+    })
+    assert.deepEqual(kept, [11, 3])
+  })
+
   it('a follower that conflicts with the place where the log was cut must fetch a state (P13)', () => {
     const h = lead({ keptEntries: 100 })
     for (let i = 0; i < 200; i++) h.raft.propose({ peer: 'a', counter: i }, new Uint8Array())
