@@ -40,20 +40,31 @@ export const areas: readonly Area[] = [
   {
     name: 'dns',
     sources: [
-      'node/public-dns/{record-plan,providers/read-back}.ts',
+      'node/public-dns/{record-plan,zone-sync,providers/lexicon-calls,providers/read-back}.ts',
+      'node/public-dns/publisher.ts publish:alarm keepAlarm inEachZone:isVerified inEachZone:RecordsChanged',
+      'node/public-dns/store.ts constructor announceWrite',
       'node/public-dns/host-plan.ts leftAlone entryOf planHosts',
       'node/public-dns/model/settings.ts isAllowed isAssigned',
     ],
-    tests: ['test/node/public-dns/{plans,read-back}.test.ts'],
+    tests: ['test/node/public-dns/{formats,lexicon-calls,plans,publisher,read-back}.test.ts'],
+  },
+  {
+    name: 'uninstall',
+    sources: ['node/cli/uninstalling/{plan,removal}.ts', 'node/cli/verbs/uninstalling/uninstall.ts'],
+    tests: ['test/node/cli/uninstalling/plan.test.ts', 'test/integration/guards/uninstall.sandboxed.ts'],
+    machine: 'empty',
   },
   {
     name: 'rollback',
-    sources: ['node/deploy/history/plan.ts'],
-    tests: ['test/node/deploy/history/plan.test.ts'],
+    sources: ['node/deploy/history/{plan,rollback}.ts'],
+    tests: ['test/node/deploy/history/{plan,rollback}.test.ts'],
   },
   {
     name: 'log-archive',
-    sources: ['node/kubelet/logs/{archive,keeper,record,retention}.ts'],
+    sources: [
+      'node/kubelet/logs/{archive,keeper,record,retention}.ts',
+      'node/kubelet/logs/history.ts isWanted :isWanted(',
+    ],
     tests: ['test/node/kubelet/logs/{keeper,retention}.test.ts'],
   },
   {
@@ -236,6 +247,7 @@ export const areas: readonly Area[] = [
     ],
     tests: ['test/node/cli/{confirming,verbs/confirmations}.test.ts'],
   },
+  { name: 'control', sources: ['node/control/handlers.ts'], tests: ['test/node/control/routes.test.ts'] },
   {
     name: 'filters',
     sources: [
