@@ -27,7 +27,7 @@ export async function readDirectory(settings: AccountSettings, signal: AbortSign
     value: { data },
   } = await asking(settings.ca, signal, () => axios.get<JsonObject>(settings.directory))
   if (stringIn(data, 'newOrder') === '')
-    throw authorityFailed.make({ type: '', detail: `${settings.directory} is no ACME directory`, isOutage: false })
+    throw authorityFailed.make({ type: '', detail: `${settings.directory} is not an ACME directory`, isOutage: false })
   return {
     terms: stringIn(data, 'meta', 'termsOfService'),
     profiles: Object.keys(objectIn(data, 'meta', 'profiles')),

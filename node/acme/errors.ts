@@ -16,6 +16,6 @@ export interface AuthorityFault {
 
 export const authorityFailed = defineError<AuthorityFault>({
   code: 'SHOAL_ACME_AUTHORITY_FAILED',
-  message: ({ detail }) => `the certificate authority did not do what it was asked: ${detail}`,
-  remedy: 'Shoal tries again by itself; `shoal acme status` says when.',
+  message: ({ detail }) => `a request to the certificate authority failed: ${detail}`,
+  remedy: 'Shoal retries automatically. `shoal acme status` shows when.',
 })

@@ -120,7 +120,7 @@ export class Ordering {
     const facts = await factsOf(chain, key)
     const isAsOrdered = facts !== undefined && record.order?.hosts.every((host) => facts.hosts.includes(host)) === true
     if (!isAsOrdered)
-      throw authorityFailed.make(refusal('what it sent is no certificate for the key and the names of the order'))
+      throw authorityFailed.make(refusal('the certificate does not match the key and names of the order'))
     await this.#parts.store.writeCertificate(record, { chain, key, hosts: facts.hosts, directory })
     return afterIssue(record, issuedFrom(facts, directory), this.#parts.clock.wallMs())
   }

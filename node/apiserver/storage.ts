@@ -21,8 +21,8 @@ import { RetryAfter } from './flow/retry-after.ts'
 import { barrierTimeoutMs, commitTimeoutMs, versionWaitMs } from './limits.ts'
 import { requestTimeout, serviceUnavailable, tooLargeVersion } from './status.ts'
 
-const diskFullText = "this peer's disk is full, so it takes no part in writes and its copy is old; free space on it, or ask another peer"
-const behindText = 'this peer is still catching up with the others; ask another, or again in a moment'
+const diskFullText = "this node's disk is full, so it cannot accept writes and its state is stale; free disk space, or use another node"
+const behindText = 'this node is still catching up; try again in a moment, or use another node'
 
 export interface StorageDeps {
   readonly store: StateReader
@@ -255,15 +255,15 @@ export class Storage {
         case 'diskFull': throw serviceUnavailable(disksIn(error) ?? diskFullText, 0)
         case 'overloaded': throw this.#retries.refusal()
         case 'maybe': throw requestTimeout(disksIn(error) ?? 'the write was not confirmed in time and may still be applied')
-        case 'removed': throw serviceUnavailable('this peer was removed from the cluster; ask another')
-        case 'stopped': throw serviceUnavailable('this peer is stopping; ask another')
+        case 'removed': throw serviceUnavailable('this node was removed from the cluster; use another node')
+        case 'stopped': throw serviceUnavailable('this node is stopping; use another node')
         case undefined: throw error
       }
     }
   }
 }
 
-const noMajorityText = 'the cluster has no majority of its voters in reach, so it accepts no writes; reads, logs and running Pods go on'
+const noMajorityText = 'the cluster has no quorum, so it cannot accept writes; reads, logs and running Pods are not affected'
 
 /** Why there was no agreement, when the error says so. The peer zone declares it; here only its shape is known. */
 export function agreementReason(error: unknown): NoAgreement | undefined {

@@ -48,7 +48,7 @@ export interface ScheduleRecord {
 export function everyIn(text: string): number {
   const ms = Math.round(durationMs(text) ?? 0)
   if (!(ms >= everyLeastMs && ms <= everyMostMs))
-    throw badSchedule.make({ given: `--every ${text}`, expected: 'a time from 5m to 30d, such as 6h' })
+    throw badSchedule.make({ given: `--every ${text}`, expected: 'a duration from 5m to 30d, such as 6h' })
   return ms
 }
 
@@ -65,7 +65,7 @@ export function checkEveryLevel(text: string, featureLevel: number): void {
   if (featureLevel >= durationsLevel || olderSpelling.test(text)) return
   throw badSchedule.make({
     given: `--every ${text}`,
-    expected: 'whole days, hours or minutes (at most 9999m) until all peers are upgraded',
+    expected: 'whole days, hours or minutes (at most 9999m) until all nodes are upgraded',
   })
 }
 
@@ -91,7 +91,7 @@ export function scheduleIn(fields: { readonly [name: string]: string | undefined
   if (withVolumes && passphrase === undefined)
     throw badSchedule.make({
       given: 'volumes: true',
-      expected: 'a field `passphrase` with it, which seals the keys of the volumes',
+      expected: "a field `passphrase` as well, to encrypt the volumes' keys",
     })
   return { to, every, everyMs: everyIn(every), keep: keepIn(keep), passphrase, withVolumes }
 }

@@ -12,7 +12,7 @@ export type YesFlag = Flags<[typeof yesFlag]>
 /** Whether the person typed `word`, or said --yes before. Throws `badArgument`, naming `command`, where there is nobody to ask. */
 export async function confirmed(flags: YesFlag, command: string, word: string): Promise<boolean> {
   if (flags.yes === true) return true
-  if (!process.stdin.isTTY) throw badArgument.make({ argument: command, expected: 'a terminal to confirm on, or --yes' })
+  if (!process.stdin.isTTY) throw badArgument.make({ argument: command, expected: 'a terminal for confirmation, or --yes' })
   const terminal = createInterface({ input: process.stdin, output: process.stdout })
   try {
     return (await terminal.question(`Type ${word} to continue: `)).trim() === word

@@ -3,132 +3,132 @@ import { defineError } from '../base/errors.ts'
 
 export const namespacesForbidden = defineError<{ reason: string }>({
   code: 'SHOAL_NAMESPACES_FORBIDDEN',
-  message: ({ reason }) => `this machine does not let an ordinary user make a user namespace: ${reason}`,
+  message: ({ reason }) => `this machine does not allow unprivileged user namespaces: ${reason}`,
   remedy:
-    'Run as root, or let an administrator allow it: install the package uidmap, give the user a range in /etc/subuid and /etc/subgid, ' +
+    'Run as root, or ask an administrator to install the package uidmap, give you a range in /etc/subuid and /etc/subgid, and ' +
     'set kernel.unprivileged_userns_clone=1 (Debian), kernel.apparmor_restrict_unprivileged_userns=0 (Ubuntu), user.max_user_namespaces above 0 (everywhere).',
 })
 
 export const yardFailed = defineError<{ step: string; reason: string }>({
   code: 'SHOAL_UP_FAILED',
   message: ({ step, reason }) => `could not ${step}: ${reason}`,
-  remedy: 'The logs lie in the home folder that `shoal up` printed; `shoal down` removes what was started.',
+  remedy: 'Check the logs in the folder that `shoal where home` prints. To clean up, run `shoal down`.',
 })
 
 export const bundleFailed = defineError<{ step: string; reason: string }>({
   code: 'SHOAL_BUNDLE_FAILED',
   message: ({ step, reason }) => `could not ${step}: ${reason}`,
-  remedy: "Make the bundle on a machine with a network, after `apt-get update`, and with the release and processor type of the machines that it is for.",
+  remedy: 'Run `apt-get update`, then try again. This machine needs network access, and the same OS release and architecture as the target machines.',
 })
 
 export const installFailed = defineError<{ step: string; reason: string }>({
   code: 'SHOAL_INSTALL_FAILED',
   message: ({ step, reason }) => `${step} failed: ${reason}`,
-  remedy: 'Files are in place; `systemctl status shoal shoal-containerd` and `journalctl -u shoal` say more. `shoal install` may be run again.',
+  remedy: 'The files are installed. Check `systemctl status shoal shoal-containerd` and `journalctl -u shoal`, then run `shoal install` again.',
 })
 
 export const installedByApt = defineError<Record<string, never>>({
   code: 'SHOAL_INSTALLED_BY_APT',
-  message: () => 'Shoal came to this machine as a Debian package, whose files only dpkg may change',
-  remedy: 'Nothing was changed. Make a newer package (`shoal bundle --deb shoal.deb`) and `apt install ./shoal.deb`, or `apt remove shoal` first; data stays.',
+  message: () => 'Shoal was installed as a Debian package, whose files only dpkg may change',
+  remedy: 'Nothing was changed. Run `shoal bundle --deb shoal.deb` and `apt install ./shoal.deb`, or run `apt remove shoal` first. Your data is kept.',
 })
 
 export const updateUndone = defineError<Record<string, never>>({
   code: 'SHOAL_UPDATE_UNDONE',
-  message: () => 'the daemon did not come back in its new version; the old one is in its place again, and runs',
-  remedy: 'Pods were not touched. `journalctl -u shoal` says what kept the new version from starting.',
+  message: () => 'the new version of the daemon did not start; the previous version is running again',
+  remedy: 'Pods were not affected. Check `journalctl -u shoal` for the cause.',
 })
 
 export const upgradeWentBack = defineError<{ version: string; why: string }>({
   code: 'SHOAL_UPGRADE_WENT_BACK',
-  message: ({ version, why }) => `the machines run the version that they had before ${version} (${why})`,
-  remedy: 'Pods were not touched. `shoal upgrade --status` shows each machine; `journalctl -u shoal` on the one that failed says more.',
+  message: ({ version, why }) => `the upgrade to ${version} was rolled back (${why})`,
+  remedy: 'Pods were not affected. Find the failed node with `shoal upgrade --status`, and check `journalctl -u shoal` there.',
 })
 
 export const notUp = defineError<{ home: string }>({
   code: 'SHOAL_NOT_UP',
-  message: ({ home }) => `no cluster of this machine runs from ${home}`,
-  remedy: 'Start one with `shoal up`, or name another folder with --home.',
+  message: ({ home }) => `no local cluster is running in ${home}`,
+  remedy: 'Start one with `shoal up`, or specify another folder with --home.',
 })
 
 export const subnetTaken = defineError<{ network: string; route: string }>({
   code: 'SHOAL_SUBNET_TAKEN',
-  message: ({ network, route }) => `the machines of this cluster have addresses in ${network}, which was taken while it was stopped (${route})`,
-  remedy: 'Stop what uses that network: if the device is named shoal-…, another cluster of `shoal up`. Or begin anew after `shoal down --purge`.',
+  message: ({ network, route }) => `this cluster's network ${network} was taken while it was stopped (${route})`,
+  remedy: 'Stop whatever uses that network. A device named shoal-… belongs to another `shoal up` cluster. Or delete this cluster with `shoal down --purge` and start again.',
 })
 
 export const madeOtherwise = defineError<{ asked: string; made: string }>({
   code: 'SHOAL_MADE_OTHERWISE',
-  message: ({ asked, made }) => `${asked}: this cluster was made ${made}`,
-  remedy: 'Leave the option out, make another cluster with --home, or begin anew after `shoal down --purge`.',
+  message: ({ asked, made }) => `${asked}: this cluster was created ${made}`,
+  remedy: 'Omit the option, create another cluster with --home, or delete this one with `shoal down --purge`.',
   exitStatus: 2,
 })
 
 export const needsRoot = defineError<{ flag: string }>({
   code: 'SHOAL_TUNNEL_NEEDS_ROOT',
-  message: ({ flag }) => `${flag} needs a tunnel between the machines, and without root they cannot have one`,
-  remedy: 'Run the same command as root, or leave the option out.',
+  message: ({ flag }) => `${flag} needs a tunnel between the nodes, which requires root`,
+  remedy: 'Run the same command as root, or omit the option.',
   exitStatus: 2,
 })
 
 export const demoNeedsOneNetwork = defineError<{ home: string }>({
   code: 'SHOAL_DEMO_NEEDS_ONE_NETWORK',
-  message: ({ home }) => `the demo shows a load balancer address, and the machines in ${home} stand in homes, which have none`,
-  remedy: 'Try `shoal status` and the faults of `shoal machine` here, or run the demo on a cluster that was made without --homes.',
+  message: ({ home }) => `the demo needs a load balancer address, which the cluster in ${home} lacks because it uses --homes`,
+  remedy: 'Run the demo on a cluster created without --homes. On this one, use `shoal machine` to simulate faults.',
   exitStatus: 2,
 })
 
 export const upUnfinished = defineError<{ home: string }>({
   code: 'SHOAL_UP_UNFINISHED',
-  message: ({ home }) => `the cluster in ${home} is not ready: \`shoal up\` is still at work, or was interrupted`,
-  remedy: 'Wait for it, or run `shoal up` again: it goes on where it was.',
+  message: ({ home }) => `the cluster in ${home} is not ready: \`shoal up\` is still running, or was interrupted`,
+  remedy: 'Wait for it to finish, or run `shoal up` again to resume.',
 })
 
 export const notOurs = defineError<{ folder: string; entry: string }>({
   code: 'SHOAL_NOT_A_HOME',
-  message: ({ folder, entry }) => `${folder} is not the home of a cluster of \`shoal up\`: ${entry} is in it, which Shoal does not make; nothing was removed`,
-  remedy: 'Name the folder of the cluster with --home; `shoal where home` prints the usual one.',
+  message: ({ folder, entry }) => `${folder} is not the folder of a \`shoal up\` cluster: it contains ${entry}, which Shoal did not create; nothing was removed`,
+  remedy: "Specify the cluster's folder with --home. `shoal where home` prints the default.",
   exitStatus: 2,
 })
 
 export const daemonUnreachable = defineError<{ socket: string; reason: string }>({
   code: 'SHOAL_DAEMON_UNREACHABLE',
-  message: ({ socket, reason }) => `no daemon answers on ${socket}: ${reason}`,
-  remedy: 'Start it (`systemctl start shoal`, or `shoal up`), or name its data directory with --data-dir.',
+  message: ({ socket, reason }) => `cannot connect to the daemon at ${socket}: ${reason}`,
+  remedy: 'Start it with `systemctl start shoal` or `shoal up`, or specify its data directory with --data-dir.',
 })
 
 export const clusterStopped = defineError<{ home: string }>({
   code: 'SHOAL_CLUSTER_STOPPED',
   message: ({ home }) => `the cluster in ${home} is stopped`,
-  remedy: '`shoal up` starts it again, with everything that it had.',
+  remedy: 'Start it with `shoal up`. Its data is kept.',
 })
 
 export const daemonStarts = defineError<Record<string, never>>({
   code: 'SHOAL_DAEMON_STARTS',
-  message: () => 'the daemon of this machine is starting, and does not answer yet',
-  remedy: 'Ask again in a moment. If it stays so, `journalctl -u shoal` says why.',
+  message: () => 'the daemon on this node is still starting',
+  remedy: 'Try again in a moment. If the error persists, check `journalctl -u shoal`.',
 })
 
 export const daemonForbidden = defineError<{ socket: string }>({
   code: 'SHOAL_DAEMON_FORBIDDEN',
   message: ({ socket }) => `${socket} may be opened only by the user who runs the daemon`,
-  remedy: 'Run the same command as root (`sudo shoal …`), or as that user, or name a kubeconfig with --kubeconfig.',
+  remedy: 'Run the same command as root (`sudo shoal …`) or as that user, or specify a kubeconfig with --kubeconfig.',
 })
 
 export const keysWouldBeLost = defineError<{ chosen: string; holders: readonly string[] }>({
   code: 'SHOAL_KEYS_WOULD_BE_LOST',
   message: ({ chosen, holders }) =>
-    `${chosen} can go on, but no survivor can open the keys that the cluster signs by` +
-    (holders.length === 0 ? '' : `; ${holders.join(', ')} could open them`),
+    `${chosen} can recover the cluster, but no surviving node can decrypt its signing keys` +
+    (holders.length === 0 ? '' : `; ${holders.join(', ')} could decrypt them`),
   remedy:
-    'Bring back the disk of one of the named peers, in any machine, and start the daemon on its complete data directory; then recover. ' +
-    'If all of these disks are gone for good, add --new-keys, and make new kubeconfigs and invitations.',
+    'Attach the disk of one of these nodes to any machine, start the daemon with its complete data directory, and recover again. ' +
+    'If all of these disks are lost, add --new-keys, then create new kubeconfigs and invitations.',
 })
 
 export const requestRefused = defineError<{ message: string; code?: string }>({
   code: 'SHOAL_REQUEST_REFUSED',
   message: ({ message }) => message,
-  remedy: 'The message names the cause; `shoal status` shows the cluster.',
+  remedy: 'If the cause is unclear, check the cluster with `shoal status`.',
 })
 
 export const badArgument = defineError<{ argument: string; expected: string }>({
@@ -141,38 +141,38 @@ export const badArgument = defineError<{ argument: string; expected: string }>({
 export const badKubeconfig = defineError<{ file: string; reason: string }>({
   code: 'SHOAL_BAD_KUBECONFIG',
   message: ({ file, reason }) => `the kubeconfig ${file} cannot be used: ${reason}`,
-  remedy: 'Name one with --kubeconfig or KUBECONFIG whose current context has a server and a client certificate or a token; `shoal kubeconfig` on a peer prints one.',
+  remedy: 'Use --kubeconfig or KUBECONFIG to select a kubeconfig whose current context has a server and credentials. To get one, run `shoal kubeconfig` on a node.',
   exitStatus: 2,
 })
 
 export const programMissing = defineError<{ program: string; package: string }>({
   code: 'SHOAL_PROGRAM_MISSING',
   message: ({ program, package: name }) => `${program} is not installed (Debian package ${name})`,
-  remedy: 'Start Shoal through its launcher ./shoal, which installs it, or install the named Debian package yourself.',
+  remedy: 'Install the Debian package, or run Shoal through its launcher ./shoal, which installs it.',
 })
 
 export const notReady = defineError<{ what: string; seconds: number; hint: string }>({
   code: 'SHOAL_NOT_READY',
   message: ({ what, seconds, hint }) => `${what} within ${seconds} s: ${hint}`,
-  remedy: 'Look at `shoal status` and at the logs in the home folder.',
+  remedy: "Check `shoal status` and the daemons' logs.",
 })
 
 export const stillGoing = defineError<{ readonly objects: readonly string[] }>({
   code: 'SHOAL_STILL_GOING',
-  message: ({ objects }) => `${objects.join(', ')} is still being deleted, so it cannot come back yet`,
-  remedy: 'Something holds it: `kubectl get KIND NAME -o yaml` shows its finalizers, and for a namespace its conditions. Try again when it is gone.',
+  message: ({ objects }) => `${objects.join(', ')} is still being deleted, so it cannot be restored yet`,
+  remedy: 'Try again when it is gone. `kubectl get KIND NAME -o yaml` shows the finalizers or namespace conditions that block the deletion.',
 })
 
 export const moveUndone = defineError<{ name: string; why: string }>({
   code: 'SHOAL_MOVE_UNDONE',
-  message: ({ name, why }) => `${name || 'a machine'} did not come along, so the cluster is back on VXLAN: ${why}`,
-  remedy: 'See the log of that machine, and run the command again. Remove a machine that is gone for good: `shoal peer remove`.',
+  message: ({ name, why }) => `${name || 'a node'} could not switch, so the cluster is back on VXLAN: ${why}`,
+  remedy: "Check that node's log, then run the command again. If the node is permanently lost, remove it with `shoal peer remove`.",
 })
 
 export const moveStuck = defineError<{ name: string; why: string }>({
   code: 'SHOAL_MOVE_STUCK',
-  message: ({ name, why }) => `the cluster is between VXLAN and the tunnel, and waits for ${name || 'a machine'}: ${why}`,
-  remedy: 'The cluster works meanwhile. Start or remove that machine, and run `shoal overlay` again.',
+  message: ({ name, why }) => `the switch between VXLAN and the tunnel is waiting for ${name || 'a node'}: ${why}`,
+  remedy: 'The cluster keeps working. Start or remove that node, then run `shoal overlay` again.',
 })
 
 export const flagUnsupported = defineError<{ flag: string; reason: string }>({

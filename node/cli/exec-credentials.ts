@@ -35,7 +35,7 @@ function outputOf({ file, exec, cluster }: ExecConfig): Promise<string> {
   const command = stringIn(exec, 'command')
   const mode = stringIn(exec, 'interactiveMode')
   const refuse = (why: string): Error =>
-    badKubeconfig.make({ file, reason: `the program ${JSON.stringify(command)} for its credentials ${why}` })
+    badKubeconfig.make({ file, reason: `its credential plugin ${JSON.stringify(command)} ${why}` })
   const interactive = mode !== 'Never' && process.stdin.isTTY
   if (mode === 'Always' && !interactive) throw refuse('needs a terminal')
   const spec = { interactive, cluster: isTrue(exec, 'provideClusterInfo') ? cluster : undefined }
@@ -58,7 +58,7 @@ function outputOf({ file, exec, cluster }: ExecConfig): Promise<string> {
       fail(refuse(failureCode(error) === 'ENOENT' ? missing : `cannot be run: ${error.message}`)),
     )
     child.on('close', (status) =>
-      status === 0 ? answer(output) : fail(refuse(`ended with status ${status ?? 'of a signal'}`)),
+      status === 0 ? answer(output) : fail(refuse(`exited with status ${status ?? 'unknown (killed by a signal)'}`)),
     )
   })
 }
@@ -66,22 +66,22 @@ function outputOf({ file, exec, cluster }: ExecConfig): Promise<string> {
 async function credentialOf(config: ExecConfig): Promise<ExecCredential> {
   const refuse = (reason: string): Error => badKubeconfig.make({ file: config.file, reason })
   const apiVersion = stringIn(config.exec, 'apiVersion')
-  if (!apiVersions.includes(apiVersion)) throw refuse(`the apiVersion of its exec must be ${apiVersions.join(' or ')}`)
-  if (stringIn(config.exec, 'command') === '') throw refuse('its exec names no command')
+  if (!apiVersions.includes(apiVersion)) throw refuse(`exec.apiVersion must be ${apiVersions.join(' or ')}`)
+  if (stringIn(config.exec, 'command') === '') throw refuse('exec.command is missing')
   const output = await outputOf(config)
   let said: Json
   try {
     said = JSON.parse(output)
   } catch (error) {
     // Not the parser's words: they quote the output, which may be a token.
-    throw badKubeconfig.make({ file: config.file, reason: 'the program for its credentials printed no JSON' }, error)
+    throw badKubeconfig.make({ file: config.file, reason: 'its credential plugin did not print valid JSON' }, error)
   }
   const field = (name: string): string | undefined => stringIn(said, 'status', name) || undefined
   const credential = { token: field('token'), certificate: field('clientCertificateData'), key: field('clientKeyData') }
   const isUsable =
     credential.token !== undefined || (credential.certificate !== undefined && credential.key !== undefined)
   if (stringIn(said, 'apiVersion') !== apiVersion || !isUsable)
-    throw refuse(`the program for its credentials printed no ExecCredential of ${apiVersion}`)
+    throw refuse(`its credential plugin did not print an ExecCredential of ${apiVersion}`)
   return { ...credential, expiresMs: Date.parse(field('expirationTimestamp') ?? '') || Infinity }
 }
 

@@ -124,13 +124,13 @@ function accessIn(sources: readonly Source[], wantedContext: string | undefined)
   const cluster = named(sources, 'cluster', text(context?.fields, 'cluster'))
   const user = named(sources, 'user', text(context?.fields, 'user'))
   const server = text(cluster?.fields, 'server')
-  if (server === undefined) throw refuse('its current context names no server')
+  if (server === undefined) throw refuse('its current context has no server')
   const serverName = text(cluster?.fields, 'tls-server-name')
   const certificate = pemIn(user, 'client-certificate')
   const token = text(user?.fields, 'token') ?? fileIn(user, 'tokenFile')?.trim()
   const hasCredential = certificate !== undefined || token !== undefined
   const hasProvider = (field(user?.fields, 'auth-provider') ?? null) !== null
-  if (hasProvider && !hasCredential) throw refuse('its user has an auth-provider, which Shoal does not know: use exec')
+  if (hasProvider && !hasCredential) throw refuse('its user has an auth-provider, which is not supported: use exec')
   const access = {
     server: server.replace(/\/+$/, ''),
     ...(serverName === undefined ? {} : { serverName }),

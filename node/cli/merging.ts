@@ -50,7 +50,7 @@ export async function mergeKubeconfig(file: string, text: string): Promise<strin
     throw badKubeconfig.make({ file, reason: messageOf(error) }, error)
   }
   const added = load(text)
-  if (!isFields(present) || !isFields(added)) throw badKubeconfig.make({ file, reason: 'it is no list of fields' })
+  if (!isFields(present) || !isFields(added)) throw badKubeconfig.make({ file, reason: 'it is not a YAML mapping' })
   mkdirSync(dirname(file), { recursive: true, mode: 0o700 })
   // People keep the file elsewhere and link to it.
   const target = existsSync(file) ? realpathSync(file) : file

@@ -21,7 +21,7 @@ export async function passphraseInFile(flags: Flags<[typeof passphraseFlag]>): P
   if (file === undefined) return undefined
   const bytes = await readFile(file).catch((error: unknown) => {
     throw badArgument.make(
-      { argument: `--passphrase-file ${file}`, expected: `a file that can be read (${messageOf(error)})` },
+      { argument: `--passphrase-file ${file}`, expected: `a readable file (${messageOf(error)})` },
       error,
     )
   })
@@ -48,10 +48,10 @@ export function passphraseIn(bytes: Buffer): { readonly passphrase: string; read
 /** Asks on the terminal; a new one is asked for twice. Throws SHOAL_BAD_ARGUMENT where there is nobody to ask. */
 export async function askPassphrase(isNew: boolean): Promise<string> {
   if (!process.stdin.isTTY)
-    throw badArgument.make({ argument: 'the passphrase', expected: 'a terminal to ask on, or --passphrase-file' })
+    throw badArgument.make({ argument: 'the passphrase', expected: 'an interactive terminal, or --passphrase-file' })
   const first = await askHidden(isNew ? 'New passphrase: ' : 'Passphrase: ')
   if (isNew && (await askHidden('Repeat it: ')) !== first)
-    throw badArgument.make({ argument: 'the passphrase', expected: 'the same one twice' })
+    throw badArgument.make({ argument: 'the passphrase', expected: 'the same passphrase twice' })
   return first
 }
 

@@ -20,7 +20,7 @@ export function pastTime(text: string, nowMs: number, flag = 'since'): number {
   if (Number.isNaN(pastMs) || pastMs > nowMs)
     throw badArgument.make({
       argument: `--${flag} ${text}`,
-      expected: 'how long ago (90m, 1h30m, 2d) or when (14:05, 2026-01-31, 2026-01-31T14:05)',
+      expected: 'a duration (90m, 1h30m, 2d) or a time (14:05, 2026-01-31, 2026-01-31T14:05)',
     })
   return pastMs
 }

@@ -23,5 +23,5 @@ export async function serviceAnswers(socket: string, answers: () => Promise<bool
   if (!(await isOnItsWay())) return false
   const answered = await poll(async () => ((await answers()) ? true : (await isOnItsWay()) ? undefined : false), { everyMs: 200, timeoutMs })
   if (answered === true) return true
-  throw daemonUnreachable.make({ socket, reason: `shoal.service ${answered === false ? 'has ended' : 'runs, but does not answer'}; \`journalctl -u shoal\` says why` })
+  throw daemonUnreachable.make({ socket, reason: `shoal.service ${answered === false ? 'has stopped' : 'does not respond'}; see \`journalctl -u shoal\`` })
 }

@@ -68,7 +68,7 @@ async function readTarget(context: CliContext, flags: TargetFlags): Promise<Kube
     return undefined
   }
   const files = kubeconfigsOf(context, flags)
-  if (files.length === 0) throw badArgument.make({ argument: '--server', expected: 'a kubeconfig with it' })
+  if (files.length === 0) throw badArgument.make({ argument: '--server', expected: 'a kubeconfig as well' })
   return readAccess(context, flags, files)
 }
 

@@ -60,27 +60,27 @@ export const ifAlreadyExists = expecting(isAlreadyExists)
 /** None of the cluster's addresses answered. */
 export const unreachableServers = defineError<{ readonly servers: readonly string[] }>({
   code: 'SHOAL_API_UNREACHABLE',
-  message: ({ servers }) => `no API server answered at ${servers.join(', ')}`,
-  remedy: 'Check that a peer is running at one of these addresses (shoal status) and that port 6443 can be reached.',
+  message: ({ servers }) => `no API server responded at ${servers.join(', ')}`,
+  remedy: 'Check that a node is running at one of these addresses (`shoal status`), and that port 6443 is reachable.',
 })
 
 /** TLS cannot use the certificate or the key that a client was given. */
 export const badCredentials = defineError<{ readonly reason: string }>({
   code: 'SHOAL_BAD_CREDENTIALS',
   message: ({ reason }) => `the client certificate or its key cannot be used: ${reason}`,
-  remedy: 'Both must be PEM and belong together. `shoal kubeconfig` on a peer prints a kubeconfig with new ones.',
+  remedy: 'The certificate and key must match and be in PEM format. To get a new kubeconfig, run `shoal kubeconfig` on a node.',
 })
 
 /** A watch sent more than fits into memory without a line's end. */
 export const watchLineTooLong = defineError<{ readonly mostBytes: number }>({
   code: 'SHOAL_WATCH_LINE_TOO_LONG',
   message: ({ mostBytes }) => `the API sent a watch event of more than ${mostBytes} bytes`,
-  remedy: 'The address is probably not that of a Kubernetes API; check it.',
+  remedy: 'Check that the address belongs to a Kubernetes API server.',
 })
 
 /** A connection to a server ended, or the server fell silent, before the answer was whole. */
 export const connectionLost = defineError<{ readonly server: string; readonly wasSent: boolean }>({
   code: 'SHOAL_API_CONNECTION_LOST',
-  message: ({ server, wasSent }) => `the connection to the API server at ${server} was lost${wasSent ? ' before it answered' : ''}`,
-  remedy: 'Reads and watches go on with another peer by themselves. A write may have been done: look before you repeat it.',
+  message: ({ server, wasSent }) => `the connection to the API server at ${server} was lost${wasSent ? ' before it responded' : ''}`,
+  remedy: 'Reads and watches continue on another node automatically. A write may have succeeded, so check before you repeat it.',
 })

@@ -6,7 +6,7 @@ import type { OptionSpec, OptionValues } from '../base/options.ts'
 export const badOption = defineError<{ name: string; value: string; expected: string }>({
   code: 'SHOAL_BAD_OPTION',
   message: ({ name, value, expected }) => `option --${name}: "${value}" is not ${expected}`,
-  remedy: 'See docs/options.md for every option with its range.',
+  remedy: 'See docs/options.md for the valid values.',
   exitStatus: 2,
 })
 

@@ -6,35 +6,35 @@ export const holderFailed = defineError<{ readonly reason: string }>({
   code: 'SHOAL_HOLDER_FAILED',
   message: ({ reason }) => reason,
   remedy:
-    'See whether that peer runs (shoal status), or the bucket answers. Copies are tried again by themselves, and go to another peer after half an hour.',
+    'Check that the node (`shoal status`) or bucket is reachable. Copies are retried automatically, and go to another node after 30 minutes.',
 })
 
 /** The holder keeps what is left of its disk for itself. */
 export const holderFull = defineError<{ readonly reason: string }>({
   code: 'SHOAL_HOLDER_FULL',
   message: ({ reason }) => reason,
-  remedy: 'Make room on that machine, or add one. The copies that it has are as they were.',
+  remedy: 'Free disk space on that node, or add a node. Existing copies are not affected.',
 })
 
 /** A repository has lost a file, or one does not read as it was written. */
 export const copyDamaged = defineError<{ readonly reason: string }>({
   code: 'SHOAL_COPY_DAMAGED',
   message: ({ reason }) => reason,
-  remedy: 'The peer of the volume makes a new copy by itself. Look at the disk of the holder.',
+  remedy: "Check the disk or bucket that stores the copy. The volume's node creates a new copy automatically.",
 })
 
 /** Restic could not do it, for a reason on this machine or in what it read. */
 export const resticFailed = defineError<{ readonly status: number; readonly reason: string }>({
   code: 'SHOAL_RESTIC_FAILED',
   message: ({ reason }) => reason,
-  remedy: 'Do what the reason says on the peer of the volume. Earlier copies are as they were.',
+  remedy: "Fix the cause on the volume's node. Existing copies are not affected.",
 })
 
 /** This peer has not what it takes to copy a volume. */
 export const notCopied = defineError<{ readonly reason: string }>({
   code: 'SHOAL_NOT_COPIED',
   message: ({ reason }) => reason,
-  remedy: 'Do what the reason says. Earlier copies are as they were.',
+  remedy: 'Fix the cause. Existing copies are not affected.',
 })
 
 /** A request for a repository's files that is wrong, or not allowed. */
@@ -42,5 +42,5 @@ export const repositoryRefused = defineError<{ readonly httpStatus: number; read
   code: 'SHOAL_REPOSITORY_REFUSED',
   message: ({ reason }) => reason,
   remedy:
-    'A guest may use the repositories of its own volumes only. What was changed on its way is sent again with the next copy.',
+    'A guest can access only the repositories of its own volumes. Data that was corrupted in transit is sent again with the next copy.',
 })

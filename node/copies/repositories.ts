@@ -53,7 +53,9 @@ export class Repositories {
     const secret = await client.resource(secrets).get(name, copiesNamespace, signal).catch(ifOutOfReach(undefined))
     const password = fieldsOf(secret)[keyField]
     if (password === undefined)
-      throw notCopied.make({ reason: `the key of the copies is missing: the Secret ${copiesNamespace}/${name}` })
+      throw notCopied.make({
+        reason: `the encryption key for the copies is missing: the Secret ${copiesNamespace}/${name}`,
+      })
     const files = await holders.filesOf(holder, signal)
     await this.#clearOnce(volume)
     const restic = new Restic({

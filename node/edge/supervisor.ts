@@ -158,10 +158,10 @@ export class EdgeSupervisor {
       connection = await this.#connectToNew(connection.successor)
       await this.#converse(connection)
     }
-    if (connection.silentMs >= silentMostMs) throw await this.#failure('it did not answer')
-    if (!connection.takesTables) throw await this.#failure('it started no successor')
+    if (connection.silentMs >= silentMostMs) throw await this.#failure('it did not respond')
+    if (!connection.takesTables) throw await this.#failure('it did not start its replacement')
     // One that is still there has asked to be replaced.
-    if (!isEdge(connection.pid)) throw await this.#failure('it ended')
+    if (!isEdge(connection.pid)) throw await this.#failure('it exited')
   }
 
   async #launch(): Promise<number> {

@@ -114,7 +114,7 @@ export async function drainGuest(peer: Pick<Peer, 'askFullPeer'>, request: Drain
   const report = parseObject(reply.frame)
   // An older full peer cannot read the question, and ends the Pods when the guest leaves.
   if (report === undefined && request.step !== 'check')
-    throw noFullPeer.make({ why: 'the one that answers now is of an older version' })
+    throw noFullPeer.make({ why: 'the node that responded runs an older version' })
   return report ?? {}
 }
 

@@ -232,9 +232,9 @@ export function verifyNodeCertificate(certificatePem: string, authorityPem: stri
   }
   if (nowMs < certificate.validFromDate.getTime()) throw certificateRefused.make({ why: `it is not valid before ${certificate.validFrom}` })
   if (nowMs > certificate.validToDate.getTime()) throw certificateRefused.make({ why: `it expired at ${certificate.validTo}` })
-  if (!isBoundTo(certificate.subjectAltName, peerId)) throw certificateRefused.make({ why: 'it belongs to another peer' })
+  if (!isBoundTo(certificate.subjectAltName, peerId)) throw certificateRefused.make({ why: 'it belongs to another node' })
   const name = /^CN=system:node:(.+)$/m.exec(certificate.subject)?.[1]
-  if (name === undefined) throw certificateRefused.make({ why: 'it names no node' })
+  if (name === undefined) throw certificateRefused.make({ why: 'it contains no node name' })
   return name
 }
 

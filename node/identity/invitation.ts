@@ -62,7 +62,7 @@ export function parseInvitation(text: string): Invitation {
 function damageOf(text: string): string {
   if (text.length > invitationTextMaxChars) return 'it is too long'
   if (text.toLowerCase().includes(invitationPrefix)) return 'its checksum does not match, so a part is missing or changed'
-  return /shoal\d+\./.test(text) ? 'it was made by a newer version of shoal' : `it does not begin with ${invitationPrefix}`
+  return /shoal\d+\./.test(text) ? 'it was created by a newer version of Shoal' : `it does not begin with ${invitationPrefix}`
 }
 
 function fields(body: Buffer): Invitation {
@@ -74,11 +74,11 @@ function fields(body: Buffer): Invitation {
   }
   const [id, addresses, hash, seed] = Array.isArray(value) ? value.map((item: unknown) => item) : []
   if (typeof id !== 'string' || typeof hash !== 'string' || typeof seed !== 'string' || !Array.isArray(addresses)) {
-    throw invitationDamaged.make({ why: 'its content has another shape' })
+    throw invitationDamaged.make({ why: 'its content has an unexpected format' })
   }
   const seedBytes = Buffer.from(seed, 'base64url')
   const hashBytes = Buffer.from(hash, 'base64url')
   const list = addresses.filter((address): address is string => typeof address === 'string')
-  if (seedBytes.length !== 32 || hashBytes.length !== 32 || list.length === 0) throw invitationDamaged.make({ why: 'its content has another shape' })
+  if (seedBytes.length !== 32 || hashBytes.length !== 32 || list.length === 0) throw invitationDamaged.make({ why: 'its content has an unexpected format' })
   return { id, addresses: list, authorityHash: hashBytes.toString('hex'), seed: seedBytes }
 }

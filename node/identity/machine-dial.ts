@@ -26,7 +26,7 @@ function faultOf(
   nowMs: number,
 ): string | undefined {
   const certificate = socket.getPeerX509Certificate()
-  if (certificate === undefined) return 'none was shown'
+  if (certificate === undefined) return 'none was presented'
   const name = servername === '' ? host : servername
   const match = isIP(name) === 0 ? certificate.checkHost(name, { subject: 'never' }) : certificate.checkIP(name)
   if (match === undefined && !socket.authorized)

@@ -23,20 +23,20 @@ export async function requestedUser(csr: string): Promise<User> {
   }
   if (!(await request.verify())) throw certificateRefused.make({ why: 'the signing request is not signed by its own key' })
   const [name = ''] = request.subjectName.getField('CN')
-  if (name === '') throw certificateRefused.make({ why: 'the signing request names no user (CN)' })
+  if (name === '') throw certificateRefused.make({ why: 'the signing request has no user name (CN)' })
   const groups = request.subjectName.getField('O')
   // Whoever approves lets users in, and no machine: kubelets do what members of their group ask.
-  if (groups.includes(nodesGroup)) throw certificateRefused.make({ why: `the group ${nodesGroup} is for machines that join` })
-  if (name === frontProxy) throw certificateRefused.make({ why: `the name ${frontProxy} is the API servers' own` })
+  if (groups.includes(nodesGroup)) throw certificateRefused.make({ why: `the group ${nodesGroup} is reserved for nodes` })
+  if (name === frontProxy) throw certificateRefused.make({ why: `the name ${frontProxy} is reserved for the API servers` })
   const [uid, ...moreUids] = request.subjectName.getField(uidAttribute)
-  if (moreUids.length > 0 || uid === '') throw certificateRefused.make({ why: 'the signing request must name one uid, or none' })
+  if (moreUids.length > 0 || uid === '') throw certificateRefused.make({ why: 'the signing request must have at most one uid' })
   return { name, groups, ...(uid === undefined ? {} : { uid }) }
 }
 
 /** A certificate for the user that a request names, PEM. Throws SHOAL_CERTIFICATE_REFUSED, also for the group that may do everything. */
 export async function issueUser(authority: KeyedCertificate, csr: string, seconds: number | undefined, nowMs: number): Promise<string> {
   const { name, groups, uid } = await requestedUser(csr)
-  if (groups.includes(mastersGroup)) throw certificateRefused.make({ why: `the group ${mastersGroup} cannot be asked for` })
+  if (groups.includes(mastersGroup)) throw certificateRefused.make({ why: `the group ${mastersGroup} cannot be requested` })
   const days = Math.min(mostSeconds, Math.max(leastSeconds, seconds ?? mostSeconds)) / 86_400
   return issueCertificate(authority, { commonName: name, organizations: groups, uid, names: [], days, earlyMs: requestedBackdateMs, usage: 'client', csr }, nowMs)
 }

@@ -9,7 +9,7 @@ export const peerHoldsImages = defineError<{
 }>({
   code: 'SHOAL_PEER_HOLDS_IMAGES',
   message: ({ peer, images, reason }) =>
-    `only ${peer} has ${images.join(', ')}, and no other full peer took a copy: ${reason}`,
+    `only ${peer} has ${images.join(', ')}, and copying to another full peer failed: ${reason}`,
   remedy:
-    'Bring back another full peer, or make room on its disk. With --force the peer leaves anyway, and the images must be deployed again.',
+    'Start another full peer, or free space on its disk. With --force, the node leaves anyway, and you must deploy the images again.',
 })

@@ -99,7 +99,7 @@ export class ImageKeeper implements Startable {
     if (own === undefined) return
     const copies = new Copies(peers, own)
     const lost: string[] = []
-    let reason = 'none that could keep it is alive'
+    let reason = 'no suitable node is alive'
     for (const image of namedOf(own, await this.#deps.named())) {
       const { holders, failures } = await copies.ensure(image, imageCopies)
       // One that was loaded by hand went to all peers, and those of older versions do not say that they have it.

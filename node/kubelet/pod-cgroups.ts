@@ -37,7 +37,7 @@ async function setSlice(group: string, properties: readonly string[]): Promise<v
     ['set-property', '--runtime', basename(group), ...properties],
     { timeoutMs: systemctlMs },
   )
-  if (status !== 0) throw limitsFailed.make({ reason: `systemd does not set the limits of the Pod: ${stderr.trim()}` })
+  if (status !== 0) throw limitsFailed.make({ reason: `systemd could not set the Pod's limits: ${stderr.trim()}` })
 }
 
 const sliceAmount = (amount: number): string => (amount === Infinity ? 'infinity' : String(amount))
@@ -53,7 +53,7 @@ function asLimitsFailed(error: unknown): unknown {
   const code = limitsFailed.is(error) ? undefined : failureCode(error)
   return code === undefined
     ? error
-    : limitsFailed.make({ reason: `the kernel does not set the limits of the Pod: ${code}` }, error)
+    : limitsFailed.make({ reason: `the kernel rejected the Pod's limits: ${code}` }, error)
 }
 
 export class PodCgroups {

@@ -46,7 +46,7 @@ export class UserRanges {
     const first = freeRange(new Set(await Promise.all(podUids.map((each) => this.#read(each)))))
     if (first === undefined)
       throw nodeUnable.make({
-        reason: 'All ids for user namespaces are taken in this node. Delete Pods that have hostUsers: false.',
+        reason: 'This node has no free IDs for user namespaces. Delete Pods that have hostUsers: false.',
       })
     await keep(this.#pathOf(podUid), first)
     return first

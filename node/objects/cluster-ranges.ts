@@ -101,9 +101,9 @@ function rangeFault(cidr: string, { widestBits, narrowestBits, example }: RangeR
 function portsFault({ first, last }: PortRange): string | undefined {
   const isPort = (port: number): boolean => Number.isInteger(port) && port >= 1 && port <= highestPort
   if (!isPort(first) || !isPort(last)) return `ports go from 1 to ${highestPort}`
-  if (first > last) return 'the lower port comes first'
+  if (first > last) return 'the lower port must come first'
   const covered = [...portsOfMachines].find(([port]) => first <= port && port <= last)
-  return covered === undefined ? undefined : `it covers port ${covered[0]}, which machines need for ${covered[1]}`
+  return covered === undefined ? undefined : `it covers port ${covered[0]}, which nodes need for ${covered[1]}`
 }
 
 /** The first rule that the settings break. */
@@ -155,7 +155,7 @@ function choosePorts(text: string): PortRange {
     throw networkSettingInvalid.make({
       option: '--node-ports',
       value: text,
-      why: 'it must be the first and the last port, such as 30000-32767',
+      why: 'it must be a port range, such as 30000-32767',
     })
   return { first: Number(ends[1]), last: Number(ends[2]) }
 }
@@ -301,7 +301,7 @@ export function overlapFinding(
   const cause = `The network ${cidr} on ${device} overlaps ${range}, the cluster's range for ${rules[name].of}`
   const choice =
     suggestion === undefined ? `a ${option} that is free, which may have to be smaller` : `${option} ${suggestion}`
-  const anew = `or make a new cluster with ${choice}: a cluster's ranges never change`
+  const anew = `or create a new cluster with ${choice}: a cluster's ranges never change`
   const remedies = {
     init: `Run shoal init with ${choice}.`,
     join: `Give that network other addresses and join again, ${anew}.`,

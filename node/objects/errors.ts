@@ -10,7 +10,7 @@ export const networkSettingInvalid = defineError<{
 }>({
   code: 'SHOAL_NETWORK_SETTING_INVALID',
   message: ({ option, value, why }) => `${option} cannot be "${value}": ${why}`,
-  remedy: 'Give the option another value, or leave it out to get the default.',
+  remedy: 'Use another value, or omit the option to use the default.',
   exitStatus: 2,
 })
 
@@ -23,7 +23,7 @@ export const rangesCollide = defineError<{
 }>({
   code: 'SHOAL_RANGES_COLLIDE',
   message: ({ option, range, otherOption, otherRange }) => `${option} ${range} overlaps ${otherOption} ${otherRange}`,
-  remedy: 'Give both options, with ranges that share no address; an option that is left out has its default.',
+  remedy: 'Set both options to ranges that do not overlap. An omitted option uses its default.',
   exitStatus: 2,
 })
 
@@ -32,5 +32,5 @@ export const rangeOverlaps = defineError<{ readonly words: string }>({
   code: 'SHOAL_RANGE_OVERLAPS',
   message: ({ words }) => words,
   remedy:
-    'Keep the networks of the machines and the ranges of the cluster apart; `ip addr` and `ip route` show those of a machine.',
+    "Choose cluster ranges that do not overlap the nodes' networks. `ip addr` and `ip route` show a node's networks.",
 })

@@ -4,5 +4,5 @@ import { defineError } from '../base/errors.ts'
 export const fileLockFailed = defineError<{ path: string; reason: string }>({
   code: 'SHOAL_FILE_LOCK_FAILED',
   message: ({ path, reason }) => `could not lock ${path}: ${reason}`,
-  remedy: 'The folder must be writable and on a file system with locks; the program flock is in the Debian package util-linux.',
+  remedy: 'Check that the folder is writable, that its file system supports locks, and that flock (Debian package util-linux) is installed.',
 })

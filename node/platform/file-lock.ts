@@ -27,7 +27,7 @@ async function acquire(path: string, signal: AbortSignal): Promise<() => Promise
     ended.resolve()
   })
   child.on('close', (code) => {
-    fail(said.join('').trim() || `flock ended with status ${code ?? 'of a signal'}`)
+    fail(said.join('').trim() || `flock exited with status ${code ?? 'unknown (killed by a signal)'}`)
     ended.resolve()
   })
   // There are no pipes when the system has no file left to open.

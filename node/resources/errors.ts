@@ -5,12 +5,12 @@ import { defineError } from '../base/errors.ts'
 export const allocationExhausted = defineError<{ readonly range: string }>({
   code: 'SHOAL_ALLOCATION_EXHAUSTED',
   message: ({ range }) => `no value is left in the range ${range}`,
-  remedy: 'Delete objects that hold values of the range. For addresses of Services, add a ServiceCIDR.',
+  remedy: 'Delete objects that use values in the range. For Service addresses, add a ServiceCIDR.',
 })
 
 /** A value that a client asked for cannot be had; `field`, `value` and `message` make the FieldError. */
 export const allocationRefused = defineError<{ readonly field: string; readonly value: string; readonly message: string }>({
   code: 'SHOAL_ALLOCATION_REFUSED',
   message: ({ field, value, message }) => `${field}: Invalid value: ${value}: ${message}`,
-  remedy: 'Ask for another value, or name none to get a free one.',
+  remedy: 'Specify another value, or omit it to get a free one.',
 })

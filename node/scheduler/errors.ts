@@ -5,5 +5,5 @@ import { defineError } from '../base/errors.ts'
 export const volumesNotBound = defineError<{ readonly reason: string }>({
   code: 'SHOAL_VOLUMES_NOT_BOUND',
   message: ({ reason }) => `binding volumes: ${reason}`,
-  remedy: 'See the events of the claims; the scheduler tries again by itself.',
+  remedy: "Check the claims' events. The scheduler retries automatically.",
 })

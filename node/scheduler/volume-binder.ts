@@ -90,7 +90,7 @@ export class VolumeBinder {
     const delayed = delayedClaimsOf(pod, this.state)
     if (delayed.length === 0) return
     const assignments = assignVolumes(delayed, node, this.state)
-    if (assignments === undefined) throw volumesNotBound.make({ reason: `the peer ${node.metadata.name} cannot have them any more` })
+    if (assignments === undefined) throw volumesNotBound.make({ reason: `they are no longer available on the node ${node.metadata.name}` })
     for (const assignment of assignments) await this.#assign(assignment, node)
     this.#waitingPods++
     this.#deps.waits()
@@ -142,9 +142,9 @@ export class VolumeBinder {
         const now = this.#claims.cache.get(key)
         if (now === undefined || now.metadata.uid !== claim.metadata.uid) failed(`persistentvolumeclaim "${claim.metadata.name}" not found`)
         else if (isBound(now)) end(resolve)
-        else if (chosen !== undefined && selectedNodeOf(now) !== chosen) failed(`the peer ${chosen} cannot have the volume of persistentvolumeclaim "${claim.metadata.name}"`)
+        else if (chosen !== undefined && selectedNodeOf(now) !== chosen) failed(`the node ${chosen} cannot have the volume of persistentvolumeclaim "${claim.metadata.name}"`)
       }
-      const stopped = (): void => failed('the scheduler stops')
+      const stopped = (): void => failed('the scheduler is stopping')
       const timer = this.#deps.clock.after(volumeBindingMostMs, () => failed(`persistentvolumeclaim "${claim.metadata.name}" is not bound yet`))
       signal.addEventListener('abort', stopped, { once: true })
       this.#waiting.set(key, (this.#waiting.get(key) ?? new Set()).add(look))

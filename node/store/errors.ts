@@ -19,62 +19,62 @@ export const behind = defineError<{ readonly prefix: string }>({
 /** The state did not come as far as was waited for. */
 export const waitedTooLong = defineError<{ readonly wanted: number; readonly reached: number; readonly timeoutMs: number }>({
   code: 'SHOAL_STORE_TIMEOUT',
-  message: (d) => `this peer's state reached ${d.reached} and not ${d.wanted} within ${d.timeoutMs} ms`,
-  remedy: 'Try again, or ask another peer: this one lags behind the cluster.',
+  message: (d) => `this node's state reached only ${d.reached} of ${d.wanted} within ${d.timeoutMs} ms`,
+  remedy: 'This node is behind the cluster. Try again, or use another node.',
 })
 
 /** The store or the watch was closed while somebody waited for it. */
 export const storeClosed = defineError<{ readonly what: string }>({
   code: 'SHOAL_STORE_CLOSED',
   message: (d) => `the ${d.what} is closed`,
-  remedy: 'The daemon is stopping; ask another peer.',
+  remedy: 'The daemon is stopping. Use another node.',
 })
 
 /** The state's files are unreadable or do not add up. */
 export const stateDamaged = defineError<{ readonly directory: string; readonly found: string }>({
   code: 'SHOAL_STATE_DAMAGED',
   message: (d) => `the state in ${d.directory} is damaged: ${d.found}`,
-  remedy: 'The daemon fetches the state from the other peers; check the disk. Until it has come, what is damaged stays beside it with the ending `.damaged`.',
+  remedy: 'Check the disk. The daemon fetches the state from the other nodes, and keeps the damaged files with the suffix `.damaged` until then.',
 })
 
 /** The disk under the state's files fails or is full; nothing says that what is on it is damaged. */
 export const stateUnwritable = defineError<{ readonly directory: string; readonly found: string }>({
   code: 'SHOAL_STATE_UNWRITABLE',
   message: (d) => `the state in ${d.directory} cannot be read or written: ${d.found}`,
-  remedy: 'Free space on the disk or repair it; the daemon tries again by itself and loses nothing meanwhile.',
+  remedy: 'Free disk space or repair the disk. The daemon retries automatically, and no data is lost.',
 })
 
 /** A state from another peer that cannot be taken. */
 export const snapshotRefused = defineError<{ readonly found: string }>({
   code: 'SHOAL_SNAPSHOT_REFUSED',
-  message: (d) => `a fetched state was refused: ${d.found}`,
-  remedy: 'The daemon fetches again from another peer.',
+  message: (d) => `a snapshot of the state was rejected: ${d.found}`,
+  remedy: 'No action is needed. The daemon fetches it from another node.',
 })
 
 /** Two daemons on one data directory would spoil it: its control socket tells, and below it the lock on the state. */
 export const directoryInUse = defineError<{ readonly directory: string }>({
   code: 'SHOAL_DATA_DIRECTORY_IN_USE',
-  message: ({ directory }) => `another daemon runs with the data directory ${directory}`,
-  remedy: 'Stop that one first (`systemctl stop shoal`), or name another folder with --data-dir.',
+  message: ({ directory }) => `another daemon is using the data directory ${directory}`,
+  remedy: 'Stop it first (`systemctl stop shoal`), or specify another folder with --data-dir.',
 })
 
 /** No space left for the log; nothing of the refused batch counts as written. */
 export const diskFull = defineError<{ readonly directory: string }>({
   code: 'SHOAL_DISK_FULL',
   message: (d) => `no space is left for the log in ${d.directory}`,
-  remedy: 'Free space on that disk; the peer takes part in writes again once there is some.',
+  remedy: 'Free space on that disk. The node then accepts writes again.',
 })
 
 /** Room for a full disk could not be set aside. */
 export const reserveNotMade = defineError<{ readonly file: string; readonly found: string }>({
   code: 'SHOAL_RESERVE_NOT_MADE',
-  message: (d) => `no room could be set aside in ${d.file}: ${d.found === '' ? 'the disk has not given it' : d.found}`,
-  remedy: 'Free space on that disk, and see that the program `fallocate` (util-linux) is there; the daemon tries again by itself.',
+  message: (d) => `could not reserve disk space in ${d.file}: ${d.found === '' ? 'the space was not allocated' : d.found}`,
+  remedy: 'Free space on that disk, and check that `fallocate` (util-linux) is installed. The daemon retries automatically.',
 })
 
 /** A write or sync of the log failed. Fatal: what a later sync says of the same pages cannot be believed. */
 export const logFailed = defineError<{ readonly directory: string; readonly found: string }>({
   code: 'SHOAL_LOG_FAILED',
   message: (d) => `the log in ${d.directory} cannot be written safely: ${d.found}`,
-  remedy: 'Check the disk, then restart the daemon. It reads again what is really on the disk.',
+  remedy: 'Check the disk, then restart the daemon to reload the log.',
 })

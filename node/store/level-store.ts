@@ -119,7 +119,7 @@ class LevelStore implements StateStore {
   receive(mark: SnapshotMark): Promise<SnapshotSink> {
     const sink = snapshotSink(mark, zstdChunks, async (whole) => {
       const machine = thinMachine(whole, this.#keeps)
-      if (machine.index < this.appliedIndex()) throw snapshotRefused.make({ found: 'it is older than the state here' })
+      if (machine.index < this.appliedIndex()) throw snapshotRefused.make({ found: 'it is older than the local state' })
       const sinceMs = this.appliedTimeMs()
       this.#local.replace(machine, machine.revision, [])
       this.#recorder?.missed(sinceMs, this.mark(), this.appliedTimeMs())

@@ -56,7 +56,7 @@ class MemoryStore extends LocalState implements StateStore {
 
   receive(mark: SnapshotMark): Promise<SnapshotSink> {
     const sink = snapshotSink(mark, plainChunks, (machine) => {
-      if (machine.index < this.appliedIndex()) throw snapshotRefused.make({ found: 'it is older than the state here' })
+      if (machine.index < this.appliedIndex()) throw snapshotRefused.make({ found: 'it is older than the local state' })
       this.replace(machine, machine.revision, [])
       return Promise.resolve()
     })

@@ -108,7 +108,7 @@ class Sink implements SnapshotSink {
 
   async add(number: number, bytes: Uint8Array): Promise<void> {
     if (number < this.#next) return
-    if (number > this.#next || this.#complete) throw snapshotRefused.make({ found: `chunk ${number} where ${this.#next} was due` })
+    if (number > this.#next || this.#complete) throw snapshotRefused.make({ found: `received chunk ${number} instead of ${this.#next}` })
     const chunk = await this.#expand(bytes)
     this.#read(chunk, number)
     this.#next++
@@ -134,7 +134,7 @@ class Sink implements SnapshotSink {
     try {
       return await this.#packer.expand(bytes)
     } catch (error) {
-      throw snapshotRefused.make({ found: 'a chunk cannot be expanded' }, error)
+      throw snapshotRefused.make({ found: 'a chunk cannot be decompressed' }, error)
     }
   }
 
@@ -164,7 +164,7 @@ class Sink implements SnapshotSink {
     const { index, term } = this.#mark
     assert(index >= 0 && term >= 0, 'a mark has an index and a term')
     if (header.mark.index !== index || header.mark.term !== term) {
-      throw snapshotRefused.make({ found: `it is of index ${header.mark.index} and not ${index}` })
+      throw snapshotRefused.make({ found: `its index is ${header.mark.index} instead of ${index}` })
     }
     return header
   }

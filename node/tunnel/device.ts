@@ -85,18 +85,18 @@ async function userspaceProgram(): Promise<string> {
     accessSync('/dev/net/tun', constants.R_OK | constants.W_OK)
   } catch (error) {
     throw noWireGuard.make(
-      { reason: `the kernel gives none, and wireguard-go cannot use /dev/net/tun (${messageOf(error)})` },
+      { reason: `the kernel does not provide one, and wireguard-go cannot use /dev/net/tun (${messageOf(error)})` },
       error,
     )
   }
   for (const program of userspacePrograms) if ((await run(program, '--version')).status === 0) return program
-  throw noWireGuard.make({ reason: 'the kernel gives none, and the program wireguard-go is missing' })
+  throw noWireGuard.make({ reason: 'the kernel does not provide one, and the program wireguard-go is missing' })
 }
 
 async function createDevice(): Promise<void> {
   if ((await run('ip', 'link', 'add', deviceName, 'type', 'wireguard')).status === 0) return
   const { status, stderr } = await run('setsid', 'sh', '-c', startAhead, 'sh', await userspaceProgram(), deviceName)
-  if (status !== 0) throw noWireGuard.make({ reason: `wireguard-go ended: ${stderr.trim().split('\n').at(-1) ?? ''}` })
+  if (status !== 0) throw noWireGuard.make({ reason: `wireguard-go exited: ${stderr.trim().split('\n').at(-1) ?? ''}` })
 }
 
 /**

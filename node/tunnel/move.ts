@@ -48,9 +48,9 @@ export type MoveStep =
   | { readonly kind: 'refuse'; readonly why: string }
 
 function lateness({ place, runs, isNodeRight }: Mover): string | undefined {
-  if (runs === undefined) return 'its daemon does not answer'
-  if (runs !== modeOf(place)) return 'its daemon has not started anew'
-  return isNodeRight ? undefined : 'its Node has not got its new address'
+  if (runs === undefined) return 'its daemon does not respond'
+  if (runs !== modeOf(place)) return 'its daemon has not restarted'
+  return isNodeRight ? undefined : 'its Node does not have its new address yet'
 }
 
 function gap(mover: Mover, movers: readonly Mover[]): string | undefined {
@@ -61,7 +61,7 @@ function gap(mover: Mover, movers: readonly Mover[]): string | undefined {
   const missed = inTunnel.filter((name) => name !== mover.name && !reached.includes(name))
   return missed.length === 0
     ? undefined
-    : `it has no path to ${missed.join(', ')}: the peers' port is closed for UDP and TCP`
+    : `it has no path to ${missed.join(', ')}: the cluster's port is closed for UDP and TCP`
 }
 
 function waitFor(movers: readonly Mover[], reason: (mover: Mover) => string | undefined): MoveStep | undefined {
@@ -92,10 +92,10 @@ function onto({ overlay, hasRange, movers }: MoveInput): MoveStep {
 /** Why VXLAN would not carry this cluster. */
 function needsTunnel(movers: readonly Mover[]): string | undefined {
   for (const { name, view } of movers) {
-    if (view === undefined) return `${name} does not answer`
+    if (view === undefined) return `${name} does not respond`
     const isBehindNat = view.nat !== 'none' && view.nat !== 'unknown'
     if (isBehindNat || view.paths.some(({ kind }) => kind !== 'lan' && kind !== 'direct'))
-      return `VXLAN needs every machine to reach every other at its own address, and not all reach ${name} so`
+      return `VXLAN needs direct connections between all nodes, and some cannot reach ${name} at its own address`
   }
   return undefined
 }

@@ -4,40 +4,40 @@ import { someOf } from '../base/many.ts'
 
 export const notAPackage = defineError<{ reason: string }>({
   code: 'SHOAL_NOT_A_PACKAGE',
-  message: ({ reason }) => `the file is no package that machines could be upgraded to: ${reason}`,
-  remedy: 'Nothing was changed. Make one with `shoal bundle shoal.tar.gz`.',
+  message: ({ reason }) => `the file is not a valid upgrade package: ${reason}`,
+  remedy: 'Nothing was changed. Create one with `shoal bundle shoal.tar.gz`.',
 })
 
 export const notUpgradable = defineError<{ peers: readonly string[] }>({
   code: 'SHOAL_NOT_UPGRADABLE',
-  message: ({ peers }) =>
-    `${someOf(peers)} cannot be upgraded from here: Shoal was not installed there, or is too old for it`,
+  message: ({ peers }) => `${someOf(peers)} cannot be upgraded from here: Shoal was not installed there, or is too old`,
   remedy:
-    'Nothing was changed. Where an older version is installed, run `shoal install` of the new one once. Machines of `shoal up` and containers run the copy or the image that started them: renew that, and start them again.',
+    "Nothing was changed. On a node with an older installation, run the new version's `shoal install` once. For `shoal up` or containers, update the clone or image and restart them.",
 })
 
 export const upgradeRuns = defineError<{ version: string }>({
   code: 'SHOAL_UPGRADE_RUNS',
-  message: ({ version }) => `the machines are on their way to version ${version} or back from it`,
-  remedy: 'See `shoal upgrade --status`, and wait for its end. `shoal upgrade --abort` takes everybody back.',
+  message: ({ version }) => `an upgrade to version ${version}, or its rollback, is in progress`,
+  remedy: 'Wait for it to finish (`shoal upgrade --status`), or roll it back with `shoal upgrade --abort`.',
 })
 
 export const noUpgrade = defineError<Record<string, never>>({
   code: 'SHOAL_NO_UPGRADE',
-  message: () => 'no upgrade is under way that could be aborted',
+  message: () => 'no upgrade is in progress',
   remedy: 'To return to an older version, upgrade to its package.',
 })
 
 export const packageTooOld = defineError<{ version: string; known: number; agreed: number }>({
   code: 'SHOAL_PACKAGE_TOO_OLD',
   message: ({ version, known, agreed }) =>
-    `version ${version} cannot read what the cluster has stored: it knows feature levels up to ${known}, and level ${agreed} is agreed`,
-  remedy: 'Nothing was changed. Take a newer package: levels never fall.',
+    `version ${version} cannot read the cluster's data: it supports feature levels up to ${known}, and the cluster uses level ${agreed}`,
+  remedy: 'Nothing was changed. Use a newer package. A feature level cannot be lowered.',
 })
 
 export const otherProcessor = defineError<{ processor: string; peers: readonly string[] }>({
   code: 'SHOAL_OTHER_PROCESSOR',
   message: ({ processor, peers }) =>
-    `the package is for processors of type ${processor}, and ${someOf(peers)} cannot run it`,
-  remedy: 'Nothing was changed. Make the package with `shoal bundle` on a machine whose processor is like theirs.',
+    `the package is for the ${processor} architecture, and ${someOf(peers)} cannot run it`,
+  remedy:
+    'Nothing was changed. Create the package with `shoal bundle` on a machine with the same architecture as these nodes.',
 })

@@ -134,10 +134,11 @@ export class Station {
         '--exclude=shoal/node_modules/*/*',
       ])
       const build = status === 0 ? await buildIn(join(folder, 'shoal')) : undefined
-      if (build === undefined) throw notAPackage.make({ reason: stderr.trim().split('\n')[0] || 'Shoal is not in it' })
+      if (build === undefined)
+        throw notAPackage.make({ reason: stderr.trim().split('\n')[0] || 'it does not contain Shoal' })
       // What such a version does on a machine nobody would hear of.
       if (!existsSync(join(folder, 'shoal/node/daemon/upgrading')))
-        throw notAPackage.make({ reason: `version ${build.version} is too old to take part in upgrades` })
+        throw notAPackage.make({ reason: `version ${build.version} is too old for rolling upgrades` })
       return build
     })
   }

@@ -37,7 +37,7 @@ export function certificateSigner(sign: (csr: string, seconds: number | undefine
 
     async function signed({ spec }: CertificateSigningRequest): Promise<string> {
       const unfit = spec.usages?.filter((usage) => !usages.includes(usage)) ?? []
-      if (unfit.length > 0 || spec.usages?.includes('client auth') !== true) throw certificateRefused.make({ why: `a certificate of a user is for client auth, and not for: ${unfit.join(', ') || 'anything else'}` })
+      if (unfit.length > 0 || spec.usages?.includes('client auth') !== true) throw certificateRefused.make({ why: `a user certificate is for client auth, and not for: ${unfit.join(', ') || 'anything else'}` })
       return sign(Buffer.from(spec.request, 'base64').toString(), spec.expirationSeconds)
     }
 

@@ -210,7 +210,7 @@ describe('e2e / faults', function () {
     equal(await cluster.kubectl.ok(['exec', name, '--', 'echo', 'still here']), 'still here\n')
     const refused = await cluster.kubectl.run(['create', 'configmap', 'refused'])
     equal(refused.status, 1)
-    match(refused.stderr, /majority/)
+    match(refused.stderr, /no quorum/)
     await cluster.local.killMachine(survivor)
     const bootMs = performance.now()
     await cluster.local.startMachine(survivor)

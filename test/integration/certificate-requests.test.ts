@@ -61,8 +61,8 @@ describe('integration / requests to sign certificates', function () {
   it('nobody becomes an administrator, a machine or an API server by an approval', async () => {
     const { stderr } = await kubectl.run(['create', '-f', '-'], requestOf('mallory', '/CN=mallory/O=system:masters'))
     match(stderr, /certificatesigningrequests.certificates.k8s.io "mallory" is forbidden: use of kubernetes.io\/kube-apiserver-client signer with system:masters group is not allowed/)
-    match((await kubectl.run(['create', '-f', '-'], requestOf('ghost', '/CN=system:node:ghost/O=system:nodes'))).stderr, /the group system:nodes is for machines that join/)
-    match((await kubectl.run(['create', '-f', '-'], requestOf('proxy', '/CN=front-proxy-client'))).stderr, /the name front-proxy-client is the API servers' own/)
+    match((await kubectl.run(['create', '-f', '-'], requestOf('ghost', '/CN=system:node:ghost/O=system:nodes'))).stderr, /the group system:nodes is reserved for nodes/)
+    match((await kubectl.run(['create', '-f', '-'], requestOf('proxy', '/CN=front-proxy-client'))).stderr, /the name front-proxy-client is reserved for the API servers/)
   })
 
   it('who approves needs the right to, for the signer', async () => {

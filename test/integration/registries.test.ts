@@ -91,7 +91,7 @@ describe('integration / registries', () => {
     })
 
     it('gives up on a registry that does not answer', async () => {
-      await rejects(read(await listen('127.0.0.1', () => undefined)), /no answer within 5 s/)
+      await rejects(read(await listen('127.0.0.1', () => undefined)), /no response within 5 s/)
     })
 
     it('sends no login after a redirect to another server', async () => {

@@ -137,7 +137,7 @@ describe('integration / uploaded images', function () {
 
   it('tells a Pod that no peer has its image, and asks no registry', async () => {
     const result = await ensure(referenceOf('shop', 'web', measureText('').digest))
-    equal(result.ok ? '' : result.message, 'no live peer has it; `shoal deploy` sends it again')
+    equal(result.ok ? '' : result.message, 'no live node has it; `shoal deploy` sends it again')
   })
 
   it('keeps nothing of an image that cannot be unpacked', async () => {

@@ -48,7 +48,7 @@ function imageIn(value: Json): BackupImage {
   const [root] = documents
   if (root === undefined) return { ...common, lack: stringIn(value, 'lack') }
   if (isUploaded(common.name) && digestOf(common.name) !== root.digest)
-    throw backupDamaged.make({ found: `it has another image under the name ${common.name}` })
+    throw backupDamaged.make({ found: `it contains a different image under the name ${common.name}` })
   return { ...common, content: { root, documents, layers: objectsIn(content, 'layers').map(descriptorIn) } }
 }
 

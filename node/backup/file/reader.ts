@@ -111,7 +111,7 @@ async function readHead(from: Taker): Promise<{ readonly head: BackupHead; reado
   const version = Number(start.toString('latin1', signature.length, Math.max(first, 0)))
   if (Number.isInteger(version) && version > formatVersion) throw backupTooNew.make({ version, known: formatVersion })
   if (first < 0 || second < 0 || !(Number.isInteger(version) && version >= firstVersion))
-    throw backupDamaged.make({ found: 'its first lines are not whole' })
+    throw backupDamaged.make({ found: 'its header is incomplete' })
   const head = parsed(start.toString('utf8', first + 1, second))
   const { cluster, revision, objects, made, newest, seal, volumes, images } = head
   if (
@@ -121,7 +121,7 @@ async function readHead(from: Taker): Promise<{ readonly head: BackupHead; reado
     typeof made !== 'string' ||
     typeof newest !== 'string'
   )
-    throw backupDamaged.make({ found: 'it does not say of what it is' })
+    throw backupDamaged.make({ found: 'its header is invalid' })
   from.giveBack(start.subarray(second + 1))
   const isSealed = isObject(seal) && typeof seal['salt'] === 'string' && typeof seal['cost'] === 'number'
   const sealing = isSealed ? { seal: { salt: String(seal['salt']), cost: Number(seal['cost']) } } : {}
@@ -142,7 +142,7 @@ async function* readFrames(from: Taker): AsyncGenerator<{ readonly frame: Buffer
     const isMark = mark.length === markBytes && mark.readUInt32LE(0) === skippableMagic && mark.readUInt32LE(4) === 4
     const length = isMark ? mark.readUInt32LE(8) : 0
     if (mark.length < markBytes) throw cutOff()
-    if (!isMark || length > frameMostBytes) throw backupDamaged.make({ found: 'its parts do not follow each other' })
+    if (!isMark || length > frameMostBytes) throw backupDamaged.make({ found: 'its parts are out of order' })
     const frame = await from.take(length)
     if (frame.length < length) throw cutOff()
     mark = await from.take(markBytes)
@@ -203,7 +203,7 @@ export async function readBackup(
     if (packed === undefined) throw isLast ? cutOff() : backupDamaged.make({ found: 'a part of it was changed' })
     const kept: { readonly line: string; readonly about: Pick<ReadEntry, 'key' | 'revision'> }[] = []
     for (const line of await linesOf(packed)) {
-      if (isWhole) throw backupDamaged.make({ found: 'it goes on after its end' })
+      if (isWhole) throw backupDamaged.make({ found: 'it has extra data after its end' })
       const { end, keys: found, volume, ...entry } = parsed(line)
       if (isObject(end)) {
         isWhole = end['objects'] === count
@@ -235,7 +235,7 @@ async function linesOf(packed: Buffer): Promise<readonly string[]> {
     const lines = await expand(packed, { maxOutputLength: frameMostBytes })
     return lines.toString('utf8').split('\n').slice(0, -1)
   } catch (error) {
-    throw backupDamaged.make({ found: 'a part of it cannot be expanded' }, error)
+    throw backupDamaged.make({ found: 'a part of it cannot be decompressed' }, error)
   }
 }
 
@@ -244,9 +244,9 @@ function parsed(line: string): JsonObject {
     const value: Json = JSON.parse(line)
     if (isObject(value)) return value
   } catch (error) {
-    throw backupDamaged.make({ found: 'a line of it is no JSON' }, error)
+    throw backupDamaged.make({ found: 'a line is not valid JSON' }, error)
   }
-  throw backupDamaged.make({ found: 'a line of it is no object' })
+  throw backupDamaged.make({ found: 'a line is not a JSON object' })
 }
 
 function checked({ key, revision, object, encrypted }: JsonObject): Pick<ReadEntry, 'key' | 'revision'> {
@@ -264,7 +264,7 @@ function volumeIn(value: Json): BackupVolume {
   const repository = stringIn(written, 'repository')
   const [snapshot] = snapshotIn(written ?? null)
   if (snapshot === undefined || !isRepositoryName(repository))
-    throw backupDamaged.make({ found: `it names no copy of the volume of ${claim}` })
+    throw backupDamaged.make({ found: `it lists no volume copy for ${claim}` })
   return { claim, copy: { ...snapshot, repository }, lack }
 }
 

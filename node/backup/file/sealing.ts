@@ -23,7 +23,7 @@ export function newSeal(passphrase: string): Seal {
 /** The key of a file. Takes some tenths of a second, in the thread pool. */
 export function keyOf({ salt, cost }: Seal, passphrase: string): Promise<Buffer> {
   if (!Number.isInteger(cost) || cost < 2 || cost > passphraseCostMost)
-    throw backupDamaged.make({ found: 'its seal is none' })
+    throw backupDamaged.make({ found: 'its encryption header is invalid' })
   const N = 2 ** cost
   return new Promise((resolve, reject) => {
     scrypt(

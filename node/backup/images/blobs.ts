@@ -39,7 +39,8 @@ async function* verified({ digest }: Descriptor, source: Bytes): Bytes {
     sum.update(chunk)
     yield chunk
   }
-  if (`sha256:${sum.digest('hex')}` !== digest) throw backupDamaged.make({ found: `${digest} has other content` })
+  if (`sha256:${sum.digest('hex')}` !== digest)
+    throw backupDamaged.make({ found: `the content of ${digest} does not match its digest` })
 }
 
 /** Cuts bytes into frames of one size, and converts each. */
@@ -104,7 +105,7 @@ export class SealedBlobs {
   async *read(blob: Descriptor, sizeBytes: number): Bytes {
     const file = this.fileOf(blob)
     const damaged = (): never => {
-      throw backupDamaged.make({ found: `${file} was changed or cut off` })
+      throw backupDamaged.make({ found: `${file} was changed or truncated` })
     }
     if (sizeBytes <= headBytes) damaged()
     const head = await this.#range(blob, 0, headBytes)

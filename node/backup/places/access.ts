@@ -40,7 +40,7 @@ export async function bucketAccess(address: string, environment: Environment): P
       expected: 's3://BUCKET/PREFIX, which may end with ?endpoint=https://HOST&region=NAME',
     })
   }
-  if (url.hash !== '') throw badPlace.make({ address, expected: '%23 for the sign # in a prefix' })
+  if (url.hash !== '') throw badPlace.make({ address, expected: '%23 instead of # in a prefix' })
   const region = url.searchParams.get('region') ?? given(environment, 'AWS_REGION', 'AWS_DEFAULT_REGION') ?? 'us-east-1'
   const server =
     url.searchParams.get('endpoint') ??
@@ -54,7 +54,7 @@ export async function bucketAccess(address: string, environment: Environment): P
   if (/[^!-~]/.test(keys.accessKeyId + (keys.sessionToken ?? ''))) {
     throw noBucketAccess.make({
       address,
-      reason: 'the access key or its session token has a space or another sign that no key has',
+      reason: 'the access key or session token contains a space or another invalid character',
     })
   }
   return {
@@ -102,10 +102,10 @@ async function keysInFile(address: string, environment: Environment): Promise<Ke
       throw noBucketAccess.make({ address, reason: `${file} cannot be read (${messageOf(error)})` }, error)
     })
   if (bytes === undefined)
-    throw noBucketAccess.make({ address, reason: `there are no keys in the environment, and no file ${file}` })
+    throw noBucketAccess.make({ address, reason: `none are set in the environment, and ${file} does not exist` })
   const profile = given(environment, 'AWS_PROFILE') ?? 'default'
   const keys = keysIn(profileIn(savedText(bytes), profile), (name) => name.toLowerCase())
   if (keys === undefined)
-    throw noBucketAccess.make({ address, reason: `${file} has no keys for the profile ${profile}` })
+    throw noBucketAccess.make({ address, reason: `${file} has no credentials for the profile ${profile}` })
   return keys
 }

@@ -57,12 +57,12 @@ export class BucketPlace implements Place {
   ): Promise<string | undefined> {
     const content = await files.get(key).catch(ifDenied)
     if (content !== undefined) return written.differenceTo(content)
-    this.warning = `the keys do not allow reading ${this.address}, so what was saved there was not read back`
+    this.warning = `the credentials do not allow reading ${this.address}, so the saved data was not read back`
     const listing = await files.list(key, false).catch(ifDenied)
     if (listing === undefined)
       return isConfirmed
         ? undefined
-        : 'the server has not said that it has all of it, and the keys do not allow looking'
+        : 'the server did not confirm the complete upload, and the credentials do not allow checking it'
     const listedBytes = listing.files.find(({ name }) => name === key)?.sizeBytes
     return listedBytes === written.sizeBytes
       ? undefined

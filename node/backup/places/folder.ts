@@ -154,11 +154,11 @@ const words: { readonly [code: string]: string } = {
   ENOSPC: 'the disk is full',
   EDQUOT: 'the disk quota is used up',
   ENOENT: 'there is no such file or folder',
-  ENOTDIR: 'it is no folder',
-  EACCES: 'this user may not',
-  EROFS: 'it can only be read',
-  EIO: 'the disk fails',
-  ESTALE: 'the share is gone',
+  ENOTDIR: 'it is not a folder',
+  EACCES: 'permission denied',
+  EROFS: 'the file system is read-only',
+  EIO: 'the disk reported an I/O error',
+  ESTALE: 'the share is unavailable',
 }
 
 /** What a failed system call means to people. */

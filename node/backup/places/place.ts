@@ -27,6 +27,6 @@ export async function openPlace(address: string, environment: Environment): Prom
   if (isBucket(address)) return new BucketPlace(address, await bucketAccess(address, environment))
   if (address.startsWith(clientScheme)) return (await import('./client/client-place.ts')).connectedFolder(address)
   if (!isAbsolute(address))
-    throw badPlace.make({ address, expected: 'the whole path of a folder, or s3://BUCKET/PREFIX' })
+    throw badPlace.make({ address, expected: 'the absolute path of a folder, or s3://BUCKET/PREFIX' })
   return new FolderPlace(address)
 }

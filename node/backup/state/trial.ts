@@ -97,7 +97,7 @@ async function imagePieces({ head, images }: Backup, { place, sample, signal }: 
     read: async () => {
       const sizeBytes = sizes.get(file) ?? 0
       if (!(await blobs.isComplete(blob, sizeBytes)))
-        throw backupDamaged.make({ found: `${file} is missing, changed or cut off` })
+        throw backupDamaged.make({ found: `${file} is missing, changed or truncated` })
       const isInSample = Number.parseInt(file.slice(-2), 16) % count === sample.turn % count
       if (isInSample) for await (const _chunk of blobs.read(blob, sizeBytes)) signal.throwIfAborted()
       return isInSample

@@ -62,7 +62,7 @@ async function tried(
   if (status === undefined || status.problem !== undefined) await writeSettings(client, before)
   if (status === undefined)
     throw accountNotMade.make({
-      reason: 'no peer took it up. `shoal status` shows whether all run, and of which version they are',
+      reason: 'no node processed the request. Check the nodes and their versions with `shoal status`',
     })
   return status
 }
@@ -80,7 +80,7 @@ export async function setUpAccount(context: CliContext, client: Client, flags: A
   let status = await tried(client, settings, before)
   if (status.problem?.reason === termsNotAgreed && status.terms !== undefined) {
     if (!(await agrees(context, flags, status.terms)))
-      throw accountNotMade.make({ reason: 'its terms were not agreed to. Without a terminal, --agree-terms does that' })
+      throw accountNotMade.make({ reason: 'you did not agree to its terms. In scripts, use --agree-terms' })
     status = await tried(client, { ...settings, agreedTerms: status.terms }, before)
   }
   if (status.problem !== undefined) throw accountNotMade.make({ reason: status.problem.message })

@@ -38,7 +38,7 @@ export async function fetchKubeconfig(peer: Machine, routes: readonly Route[], f
   const text = await peer.run({ name: 'kubeconfig' })
   const origin = `of ${peer.host}`
   if (!isPlainKubeconfig(text))
-    throw badKubeconfig.make({ file: origin, reason: 'it has more than a server and certificates' })
+    throw badKubeconfig.make({ file: origin, reason: 'it contains more than a server and certificates' })
   const { server: own, ca } = await parseKubeconfig(text, origin)
   const bySsh = routes.filter(({ isProxied }) => !isProxied).map(({ hostName }) => onHost(own, hostName))
   // The peer's own choice comes first: it may be the address that all live peers share.

@@ -13,14 +13,14 @@ import { fieldsOf } from './survey.ts'
 const purposes = {
   user: 'run a command',
   root: 'become root',
-  survey: 'look at the machine',
+  survey: 'inspect the machine',
   receive: 'copy Shoal',
   install: 'install Shoal',
   configure: 'start the daemon',
-  init: 'make the cluster',
+  init: 'create the cluster',
   join: 'join the cluster',
-  invite: 'make an invitation',
-  kubeconfig: 'make a kubeconfig',
+  invite: 'create an invitation',
+  kubeconfig: 'create a kubeconfig',
   doctor: 'check the Pod network',
 } as const
 
@@ -101,7 +101,7 @@ async function elevationOn(shell: Shell, launcher: string, askPassword: AskPassw
   if (unasked.status === 0) return withoutPassword
   if (!wantsPassword.test(unasked.stderr)) throw notRoot.make({ host, reason: reasonIn(unasked) })
   if (askPassword === undefined)
-    throw notRoot.make({ host, reason: 'sudo asks for a password, and there is no terminal to type it on' })
+    throw notRoot.make({ host, reason: 'sudo asks for a password, and there is no terminal' })
   for (let tries = 0; tries < maxPasswordTries; tries++) {
     const password = await askPassword(host)
     // The password alone: after a wrong one sudo would take the script for a second try.
@@ -110,7 +110,7 @@ async function elevationOn(shell: Shell, launcher: string, askPassword: AskPassw
     if (result.status === 0) return elevation
     if (!wrongPassword.test(result.stderr)) throw notRoot.make({ host, reason: reasonIn(result) })
   }
-  throw notRoot.make({ host, reason: `sudo has refused ${maxPasswordTries} passwords` })
+  throw notRoot.make({ host, reason: `sudo rejected ${maxPasswordTries} passwords` })
 }
 
 async function* only(text: string): Input {

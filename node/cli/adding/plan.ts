@@ -98,9 +98,9 @@ function processorOf({ host, survey }: Found): Processor {
   if (!isDebianLike) throw machineUnfit.make({ host, reason: `its system is ${system}` })
   const isTooOld = Number.parseInt(release, 10) < (oldestReleases.get(system) ?? 0)
   if (isTooOld) throw machineUnfit.make({ host, reason: `its system is ${system} ${release}` })
-  if (!survey.hasSystemd) throw machineUnfit.make({ host, reason: 'systemd does not run there' })
+  if (!survey.hasSystemd) throw machineUnfit.make({ host, reason: 'systemd is not running' })
   const processor = processors.get(architecture)
-  if (processor === undefined) throw machineUnfit.make({ host, reason: `its system is built for ${architecture}` })
+  if (processor === undefined) throw machineUnfit.make({ host, reason: `its architecture is ${architecture}` })
   return processor
 }
 
@@ -179,13 +179,13 @@ export function planAdd(situation: Situation): Plan {
   checkDistinct(hosts)
   const existing = existingInviter(situation)
   if (existing === undefined && asGuests)
-    throw nobodyInvites.make({ reason: 'there is no cluster yet, and a guest cannot make one' })
+    throw nobodyInvites.make({ reason: 'there is no cluster yet, and a guest cannot create one' })
   const inviter = existing ?? partyOf(first)
   // If the first host is a member, an earlier run of the same command may have made the cluster with these flags.
   if (initFlags.length > 0 && inviter.host !== first.host) {
     throw badArgument.make({
       argument: initFlags.join(' '),
-      expected: `these only for a new cluster; ${inviter.host} is in one already`,
+      expected: `these flags only for a new cluster; ${inviter.host} already belongs to one`,
     })
   }
   const fresh = hosts.filter((found) => !isMember(found))

@@ -64,7 +64,7 @@ function parsed(host: string, json: string): unknown {
   try {
     return JSON.parse(json)
   } catch (error) {
-    throw machineOccupied.make({ host, reason: 'what its peer says of the cluster cannot be read' }, error)
+    throw machineOccupied.make({ host, reason: 'its daemon returned an invalid cluster status' }, error)
   }
 }
 
@@ -82,7 +82,7 @@ function membershipOf(host: string, value: (key: string) => string): Membership 
   if (value('peer') === '') return undefined
   // If it were taken for a new machine, a second cluster might be made beside its own.
   if (value('daemon') !== 'member')
-    throw machineOccupied.make({ host, reason: 'it has the data of a peer, and no daemon answers' })
+    throw machineOccupied.make({ host, reason: "it has a node's data, but its daemon does not respond" })
   const peer = parsed(host, value('peer'))
   const status = parsed(host, value('status'))
   if (field(status, 'removed') === true)

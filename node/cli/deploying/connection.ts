@@ -41,8 +41,7 @@ async function greet(transport: Transport, server: string): Promise<void> {
     const isStranger = error instanceof ApiError && [401, 403].includes(error.code)
     const why =
       error instanceof ApiError && error.code === 401 && error.message !== 'Unauthorized' ? `: ${error.message}` : ''
-    if (isStranger)
-      throw badKubeconfig.make({ file: `for ${server}`, reason: `the cluster does not know its user${why}` }, error)
+    if (isStranger) throw badKubeconfig.make({ file: `for ${server}`, reason: `authentication failed${why}` }, error)
     throw error
   }
 }

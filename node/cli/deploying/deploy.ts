@@ -210,7 +210,7 @@ export async function runDeploy(
 ): Promise<number> {
   const context = { ...given, environment: callersEnvironment(given.environment) }
   if (flags.diff === true && flags.dryRun === true)
-    throw badArgument.make({ argument: '--diff', expected: 'no --dry-run beside it; --diff alone changes nothing' })
+    throw badArgument.make({ argument: '--diff', expected: 'either --diff or --dry-run; --diff alone changes nothing' })
   checkPullFlag(flags, [argument ?? []].flat())
   const deploying = { timeoutMs: timeoutMsOf(flags), goesBack: flags.rollback !== false }
   const converting = requestedOptions(context.environment, flags)

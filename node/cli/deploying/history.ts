@@ -59,7 +59,7 @@ export function runHistory(context: CliContext, flags: ProjectFlags & JsonFlag):
 /** Answers the exit status. */
 export function runRollback(context: CliContext, argument: string | undefined, flags: RollbackFlags): Promise<number> {
   if (argument !== undefined && !/^[1-9]\d{0,8}$/.test(argument))
-    throw badArgument.make({ argument, expected: 'the number of a revision from `shoal history`; -p names a project' })
+    throw badArgument.make({ argument, expected: 'a revision number from `shoal history`; use -p to select a project' })
   const namespace = projectNamespace(context, flags)
   const options = {
     revision: argument === undefined ? undefined : Number(argument),

@@ -34,7 +34,7 @@ function folderOf(argument: string | undefined): string {
   if (statSync(folder, { throwIfNoEntry: false })?.isDirectory() === true) return folder
   throw badArgument.make({
     argument: argument ?? folder,
-    expected: 'an image or a folder; a compose file is named with -f',
+    expected: 'an image or a folder; use -f for a compose file',
   })
 }
 
@@ -55,7 +55,7 @@ export function requestedProject(environment: Environment, argument: string | un
   if (misplaced === undefined) return imageProject(argument, name)
   throw badArgument.make({
     argument: misplaced,
-    expected: 'a compose project, and not an image; -e gives an image its variables',
+    expected: 'a compose project; use -e to set variables for an image',
   })
 }
 

@@ -42,9 +42,9 @@ async function must(step: string, file: string, args: readonly string[], cwd: st
 /** The packages and all that they need, down to those that every Debian system has. */
 async function withDependencies(names: readonly string[], cwd: string): Promise<readonly string[]> {
   const quiet = ['--recurse', '--no-recommends', '--no-suggests', '--no-conflicts', '--no-breaks', '--no-replaces', '--no-enhances']
-  const listed = await must('find what the packages need', 'apt-cache', ['depends', ...quiet, ...names], cwd)
+  const listed = await must('resolve the package dependencies', 'apt-cache', ['depends', ...quiet, ...names], cwd)
   const all = [...new Set(listed.split('\n').filter((line) => /^[a-z0-9]/.test(line)))]
-  const shown = await must('find what every system has', 'apt-cache', ['show', '--no-all-versions', ...all], cwd)
+  const shown = await must("list the base system's packages", 'apt-cache', ['show', '--no-all-versions', ...all], cwd)
   const required = new Set(shown.split('\n\n').flatMap((record) => (/^(Essential: yes|Priority: required)$/m.test(record) ? [/^Package: (.*)$/m.exec(record)?.[1] ?? ''] : [])))
   return neededPackages(names, listed, required)
 }

@@ -118,7 +118,7 @@ export async function makeDebianPackage(
       copyFileSync(join(project, 'node/cli/installing/debian', script), join(root, 'DEBIAN', script))
     for (const script of scripts) chmodSync(join(root, 'DEBIAN', script), 0o755)
     // What a private umask made would be closed to the users of the machine.
-    await must('open the package to all users', 'chmod', ['--recursive', 'u=rwX,go=rX', root])
+    await must('make the package readable by all users', 'chmod', ['--recursive', 'u=rwX,go=rX', root])
     const compression = staysHere ? ['-Znone'] : ['-Zgzip', '-z3']
     await replaceFile(archive, resolve(`${archive}.part`), (part) =>
       must('write the package', 'dpkg-deb', ['--root-owner-group', ...compression, '--build', root, part]),

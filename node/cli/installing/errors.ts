@@ -6,7 +6,7 @@ export const noPackagesForProcessor = defineError<{ processor: string; reason: s
   code: 'SHOAL_NO_PACKAGES_FOR_PROCESSOR',
   message: ({ processor, reason }) => `could not get Node and the native packages for ${processor}: ${reason}`,
   remedy:
-    "Run the command from a release or a clone, with npm's registry in reach, or on Linux with that type of processor.",
+    'Run the command from a release or a clone with access to the npm registry, or on Linux with that architecture.',
 })
 
 /** The bundled program could not be synced. */

@@ -95,7 +95,7 @@ export async function install(options: InstallOptions, progress: Progress): Prom
  * come back in it, one of the copy before. Throws SHOAL_BAD_ARGUMENT elsewhere, SHOAL_BUNDLE_FAILED, SHOAL_INSTALL_FAILED, SHOAL_UPDATE_UNDONE.
  */
 export async function installByDpkg({ project, node, root }: InstallOptions, progress: Progress): Promise<void> {
-  if (!existsSync(join(root, aptMark))) throw badArgument.make({ argument: '--deb', expected: 'a machine to which Shoal came as a Debian package' })
+  if (!existsSync(join(root, aptMark))) throw badArgument.make({ argument: '--deb', expected: 'a machine where Shoal was installed as a Debian package' })
   const target = join(root, place)
   const folder = mkdtempSync(join(tmpdir(), 'shoal-install-'))
   const give = async (from: string): Promise<void> => {
@@ -119,7 +119,7 @@ async function start(progress: Progress, isUpdate: boolean, begin: () => Promise
   const before = isUpdate ? await daemonNow() : undefined
   try {
     await begin()
-    if (before !== undefined && (await daemonNow())?.pid === before.pid) throw installFailed.make({ step: 'the restart of shoal.service', reason: 'the daemon of before still runs, so that unit did not start it' })
+    if (before !== undefined && (await daemonNow())?.pid === before.pid) throw installFailed.make({ step: 'the restart of shoal.service', reason: 'the previous daemon is still running, so it was not started by that unit' })
     progress.step('the daemon and its container runtime run')
     if (before === undefined) return
     if (!(await comesBack(before.state, async () => ({ daemon: await daemonNow(), restarts: await restarts() }), () => performance.now()))) throw updateUndone.make({})

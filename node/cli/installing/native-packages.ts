@@ -85,7 +85,7 @@ async function addPackage(tree: string, wanted: LockedPackage, { processor }: Pl
     const file = join(downloads, name)
     const integrity = `sha512-${hash('sha512', readFileSync(file), 'base64')}`
     if (wanted.integrity?.split(' ').includes(integrity) !== true)
-      throw refusal('it has another hash than package-lock.json says')
+      throw refusal('its checksum does not match package-lock.json')
     const cwd = join(tree, wanted.folder)
     mkdirSync(cwd, { recursive: true })
     const { extract } = await import('tar')
@@ -109,7 +109,10 @@ export async function fitToPlatform(tree: string, platform: Platform): Promise<v
     (name) => name.startsWith('node-') && name.endsWith(`-${system}-${processor}`),
   )
   if (node === undefined)
-    throw noPackagesForProcessor.make({ processor, reason: 'this copy has no package-lock.json that names them' })
+    throw noPackagesForProcessor.make({
+      processor,
+      reason: 'this installation has no package-lock.json that lists them',
+    })
   // Headers and manuals, a third of the package.
   for (const part of ['include', 'share']) remove('node_modules', node, part)
   // esbuild's install script puts this machine's binary here. Its library uses the native package.

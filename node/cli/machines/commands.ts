@@ -37,7 +37,7 @@ export function startUntilReady(step: string, file: string, args: readonly strin
     child.stdout.once('data', () => resolve(child))
     child.once('error', (error) => reject(yardFailed.make({ step, reason: error.message }, error)))
     child.once('exit', (status) =>
-      reject(yardFailed.make({ step, reason: `its process ended with status ${status}; yard.log says why` })),
+      reject(yardFailed.make({ step, reason: `its process exited with status ${status}; see yard.log` })),
     )
   })
 }

@@ -63,7 +63,7 @@ function lineChange(word: string | undefined, flags: FaultFlags): LineChange {
 export function faultOf(action: string, word: string | undefined, flags: FaultFlags): Fault | undefined {
   for (const [flag, owner] of flagActions) {
     if (flags[flag] !== undefined && action !== owner)
-      throw badArgument.make({ argument: `--${flag}`, expected: `it only with ${owner}` })
+      throw badArgument.make({ argument: `--${flag}`, expected: `this flag only with ${owner}` })
   }
   if (action === 'line') return { kind: 'line', change: lineChange(word, flags) }
   if (action === 'router') {

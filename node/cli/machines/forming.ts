@@ -49,7 +49,7 @@ async function stands(machine: FormingMachine, settled: boolean, timeoutMs: numb
     const answer = await daemonState(machine)
     return settled && answer?.state === 'joining' ? undefined : answer
   }, { everyMs: pollMs, timeoutMs })
-  if (state === undefined) throw notReady.make({ what: `the daemon of ${machine.name} does not answer`, seconds: Math.round(timeoutMs / 1000), hint: lastWords(machine) })
+  if (state === undefined) throw notReady.make({ what: `the daemon of ${machine.name} did not respond`, seconds: Math.round(timeoutMs / 1000), hint: lastWords(machine) })
   return state
 }
 

@@ -20,11 +20,11 @@ const longestMagic = 6
 
 /** The archive at a path; `-` is `input`. Throws SHOAL_BAD_ARGUMENT. */
 export async function openImageArchive(path: string, input: () => Readable): Promise<Readable> {
-  const expected = 'an existing archive, as `docker save` writes it, or a folder in the OCI layout'
+  const expected = 'an existing archive from `docker save`, or a folder in the OCI layout'
   if (path !== '-' && !existsSync(path)) throw badArgument.make({ argument: path, expected })
   if (path !== '-' && statSync(path).isDirectory()) {
     if (!existsSync(join(path, 'index.json')) && !existsSync(join(path, 'manifest.json')))
-      throw badArgument.make({ argument: path, expected: 'index.json in this folder, as the OCI layout has it' })
+      throw badArgument.make({ argument: path, expected: 'a folder in the OCI layout, with an index.json' })
     return packFolder(path)
   }
   return unpacked(path, path === '-' ? input() : createReadStream(path))
@@ -56,7 +56,7 @@ async function unpacked(path: string, source: Readable): Promise<Readable> {
   if (packing.unpack === undefined)
     throw badArgument.make({
       argument: path,
-      expected: `an archive that is plain, or packed with gzip or zstd; this one is packed with ${packing.name}`,
+      expected: `an uncompressed, gzip or zstd archive; this one is compressed with ${packing.name}`,
     })
   const unpack = packing.unpack()
   const packed = Readable.from(whole)
@@ -66,7 +66,7 @@ async function unpacked(path: string, source: Readable): Promise<Readable> {
       yield* packed.pipe(unpack)
     } catch (error) {
       throw badArgument.make(
-        { argument: path, expected: `a whole archive; this one is damaged or cut off: ${messageOf(error)}` },
+        { argument: path, expected: `a complete archive; this one is damaged or truncated: ${messageOf(error)}` },
         error,
       )
     }
@@ -78,7 +78,7 @@ function packFolder(folder: string): Readable {
   const child = spawn('tar', ['-C', folder, '-cf', '-', '.'], { stdio: ['ignore', 'pipe', 'inherit'] })
   child.once('error', (error) => child.stdout.destroy(error))
   child.once('exit', (status) => {
-    if (status !== 0) child.stdout.destroy(new Error(`tar ended with ${status}`))
+    if (status !== 0) child.stdout.destroy(new Error(`tar exited with status ${status}`))
   })
   return child.stdout
 }

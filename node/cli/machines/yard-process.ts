@@ -120,7 +120,7 @@ async function endProcesses(home: string): Promise<void> {
   }
   if (await pollUntil(haveEnded, { everyMs: pollMs, timeoutMs: goneTimeoutMs })) return
   const living = [...doomed].filter((pid) => !hasEnded(pid))
-  throw yardFailed.make({ step: 'end the machines', reason: `${goneTimeoutMs / 1000} s after they were killed the processes ${living.join(', ')} have not ended` })
+  throw yardFailed.make({ step: 'stop the machines', reason: `the processes ${living.join(', ')} are still running ${goneTimeoutMs / 1000} s after they were killed` })
 }
 
 /** Ends every process of the home and removes what they leave on the host. Works whatever was killed before. */

@@ -116,7 +116,7 @@ export class Yard {
     else if (verb === 'kill') await this.#killMachine(machine)
     else if (verb === 'link') await this.#changes.run(() => this.#setLink(machine, argument === 'up'))
     else if (verb === 'fault') await this.#changes.run(() => this.#cause(machine, JSON.parse(decoded(argument))))
-    else throw yardFailed.make({ step: verb, reason: 'there is no such request' })
+    else throw yardFailed.make({ step: verb, reason: 'unknown request' })
     return this.status()
   }
 
@@ -163,7 +163,7 @@ export class Yard {
       throw yardFailed.make({ step: `start ${layout.name}`, reason: readFileSync(`${layout.directory}/init.log`, 'utf8').trim().slice(-500) || 'its init did not start' })
     }
     const [init] = childrenOf(child.pid ?? 0)
-    if (init === undefined) throw yardFailed.make({ step: `start ${layout.name}`, reason: 'its init ended' })
+    if (init === undefined) throw yardFailed.make({ step: `start ${layout.name}`, reason: 'its init process exited' })
     await this.#changes.run(async () => {
       await this.#wiring.wire(machine.number, init)
       if (machine.child === child) machine.init = init
@@ -212,24 +212,24 @@ export class Yard {
     const { networks } = this.#wiring
     const step = `move ${layout.name}`
     if (to === undefined) return withMove(networks, number, placeOf(networks, number).home)
-    if (this.#config.homes === undefined) throw yardFailed.make({ step, reason: 'this cluster was made without --homes, and has one network' })
+    if (this.#config.homes === undefined) throw yardFailed.make({ step, reason: 'this cluster was created without --homes, and has one network' })
     if (to === 'public') return withMove(networks, number, undefined)
     const kind = routerKinds.find((known) => known === to)
     if (kind !== undefined) return withMoveToNewHome(networks, number, kind)
     const other = this.#machines.find((m) => m.layout.name === to)
-    if (other === undefined) throw yardFailed.make({ step, reason: `${to} is no machine, nor one of public, ${routerKinds.join(', ')}` })
+    if (other === undefined) throw yardFailed.make({ step, reason: `${to} is neither a machine nor one of public, ${routerKinds.join(', ')}` })
     return withMove(networks, number, placeOf(networks, other.number).home)
   }
 
   async #changeRouter({ number, layout }: Machine, action: 'restart' | 'readdress'): Promise<void> {
     const { home } = placeOf(this.#wiring.networks, number)
-    if (home === undefined) throw yardFailed.make({ step: `${action} the router of ${layout.name}`, reason: 'it stands in no home' })
+    if (home === undefined) throw yardFailed.make({ step: `${action} the router of ${layout.name}`, reason: 'it is not in a home' })
     await (action === 'restart' ? this.#wiring.restartRouter(home) : this.#wiring.readdressRouter(home))
   }
 
   async #setAsleep(machine: Machine, isAsleep: boolean): Promise<void> {
     const { init, layout, number } = machine
-    if (init === undefined) throw yardFailed.make({ step: isAsleep ? `put ${layout.name} to sleep` : `wake ${layout.name}`, reason: 'it does not run' })
+    if (init === undefined) throw yardFailed.make({ step: isAsleep ? `put ${layout.name} to sleep` : `wake ${layout.name}`, reason: 'it is not running' })
     // Its processes never run while the link is down.
     if (isAsleep) {
       stopProcesses(init)

@@ -96,8 +96,8 @@ export async function add(call: ClientCall<readonly [string], NotifyAddFlags>): 
     refuse('a name has up to 40 lowercase letters, digits and hyphens')
   if (taken.includes(name)) refuse(`the name ${name} is taken`)
   const same = existing.find((one) => one.url === url && one.type === type && one.to.join() === settings.to.join())
-  if (same !== undefined) refuse(`it exists already as ${same.name}`)
-  if (existing.length >= maxReceivers) refuse(`a cluster can have ${maxReceivers} receivers`)
+  if (same !== undefined) refuse(`it already exists as ${same.name}`)
+  if (existing.length >= maxReceivers) refuse(`a cluster can have at most ${maxReceivers} receivers`)
   await client.resource(secrets).create(secretOf(settings))
   out(`Added the receiver ${name} (${type}, ${destinationOf(settings)}). To try it: shoal notify test ${name}`)
   return 0

@@ -46,7 +46,10 @@ async function withToken(settings: DnsSettings): Promise<DnsSettings> {
   if (token !== '' || options.size > 0 || provider === '' || domains.length === 0) return settings
   const typed = process.stdin.isTTY ? (await askHidden(`Token for ${provider}: `)).trim() : ''
   if (typed !== '') return { ...settings, token: typed }
-  throw badArgument.make({ argument: 'the token', expected: '--token-file, SHOAL_DNS_TOKEN, or a terminal to ask on' })
+  throw badArgument.make({
+    argument: 'the token',
+    expected: '--token-file, SHOAL_DNS_TOKEN, or an interactive terminal',
+  })
 }
 
 /** The settings after this command line. The credentials of one provider are never carried over to another. */

@@ -20,8 +20,7 @@ function refusalBy(server: string, status: number, body: unknown): Error {
   if (status === 404) return noRemoteCommands.make({ server })
   if (fieldOf(body, 'kind') !== 'Status') return requestRefused.make(refusal(body))
   const message = String(fieldOf(body, 'message'))
-  if (status === 401)
-    return badKubeconfig.make({ file: `for ${server}`, reason: `the cluster does not know its user: ${message}` })
+  if (status === 401) return badKubeconfig.make({ file: `for ${server}`, reason: `authentication failed: ${message}` })
   return status === 403 ? commandForbidden.make({ reason: message }) : requestRefused.make({ message })
 }
 

@@ -131,7 +131,7 @@ async function download(copy: Copy): Promise<void> {
   await unpackFolder(target, { ...unpacking, input: remoteArchive(copy, source.resolved, '.') })
   if (skipped > 0)
     throw copyFailed.make({
-      reason: `${skipped} of the entries were left out; the destination - gives the whole archive`,
+      reason: `${skipped} of the entries were skipped; use the destination - to get the whole archive`,
     })
 }
 

@@ -28,6 +28,6 @@ export function daemonLogCommand(context: CliContext, flags: LogsFlags): readonl
     'daemon.log',
   )
   if (!existsSync(log))
-    throw badArgument.make({ argument: `--peer ${flags.peer ?? 1}`, expected: 'a peer that has run' })
+    throw badArgument.make({ argument: `--peer ${flags.peer ?? 1}`, expected: 'a node that has been started before' })
   return ['tail', '-n', lines, ...(flags.follow === true ? ['-F'] : []), log]
 }

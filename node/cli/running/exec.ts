@@ -32,7 +32,7 @@ export function runExec(
 ): Promise<number> {
   const command = commandIn(words)
   if (command[0]?.startsWith('-') !== false)
-    throw badArgument.make({ argument: words.join(' '), expected: 'a command; flags of shoal go before the service' })
+    throw badArgument.make({ argument: words.join(' '), expected: "a command; put Shoal's flags before the service" })
   const wrapped = [...wrappersOf(context, flags), ...command]
   const streams: CommandStreams = flags.detach === true ? { stderr: process.stderr } : ownStreams(flags)
   return withProject(context, flags, async (project) => {

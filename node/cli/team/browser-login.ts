@@ -28,7 +28,7 @@ async function listen(server: Server, ports: readonly number[]): Promise<number>
     }
   }
   throw signInRefused.make({
-    why: `another program listens on port ${ports.join(' and ')} of this machine, where the browser must come back`,
+    why: `another program listens on port ${ports.join(' and ')}, which the browser's redirect needs`,
   })
 }
 
@@ -46,7 +46,10 @@ function browserReturn(server: Server, state: string): Promise<Return> {
       else response.writeHead(404).end()
     })
     setTimeout(
-      () => reject(signInRefused.make({ why: `the browser has not come back within ${loginMostMs / 60_000} minutes` })),
+      () =>
+        reject(
+          signInRefused.make({ why: `it was not completed in the browser within ${loginMostMs / 60_000} minutes` }),
+        ),
       loginMostMs,
     ).unref()
   })

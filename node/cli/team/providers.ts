@@ -68,7 +68,7 @@ function wantedConfiguration(file: string | undefined, flags: OidcSetupFlags, pr
     throw refuse('--issuer and --client-id, or a file with an AuthenticationConfiguration')
   if (present !== undefined && !isSimple(present))
     throw refuse(
-      'a file, since the cluster has rules that flags would drop. `shoal oidc config` prints the present one',
+      'a file, since the cluster has rules that flags would drop. `shoal oidc config` prints the current one',
     )
   const ca = certificatesIn(flags.ca ?? '')
   return simpleConfiguration({

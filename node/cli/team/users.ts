@@ -97,7 +97,10 @@ function secondsOf(flags: UserAddFlags): number {
   const text = flags.for ?? '30d'
   const seconds = Math.floor((durationMs(text) ?? 0) / 1000)
   if (seconds < 1 || seconds > kubeconfigMostSeconds)
-    throw badArgument.make({ argument: `--for ${text}`, expected: 'a time of at most a year, such as 8h, 30d or 12w' })
+    throw badArgument.make({
+      argument: `--for ${text}`,
+      expected: 'a duration of at most a year, such as 8h, 30d or 12w',
+    })
   return seconds
 }
 

@@ -87,7 +87,7 @@ async function next(content: AsyncIterator<Uint8Array>): Promise<Uint8Array | un
     throw error instanceof ShoalError
       ? error
       : requestRefused.make(
-          { message: `the daemon broke off in the middle, and nothing was saved (${messageOf(error)})` },
+          { message: `the transfer from the daemon was interrupted, and nothing was saved (${messageOf(error)})` },
           error,
         )
   }
@@ -120,7 +120,10 @@ async function schedule(context: CliContext, flags: BackupFlags, target: string,
   const every = compatibleEvery(interval)
   const keep = keepIn(flags.keep)
   if (flags.keys === true)
-    throw badArgument.make({ argument: '--keys', expected: 'a backup without --every: keys belong in a drawer' })
+    throw badArgument.make({
+      argument: '--keys',
+      expected: "a backup without --every: scheduled backups cannot include the cluster's keys",
+    })
   const place = await placeFields(context, target)
   const { to } = place
   if (isRemote(context, flags) && !isBucket(to) && flags.onPeers !== true) throw scheduleNeedsPeers.make({ folder: to })
@@ -150,17 +153,17 @@ async function schedule(context: CliContext, flags: BackupFlags, target: string,
   )
   if (first === undefined)
     throw notReady.make({
-      what: 'the first backup was not made',
+      what: 'the first backup did not finish',
       seconds: firstTimeoutMs / 1000,
-      hint: 'the peers go on with it; `shoal status` says how it ended',
+      hint: 'it continues in the background; `shoal status` shows the result',
     })
   if (first.failed !== undefined)
     throw requestRefused.make({
-      message: `the first backup failed: ${first.reason}. The peers try again; \`shoal status\` says how it goes`,
+      message: `the first backup failed: ${first.reason}. It will be retried; see \`shoal status\``,
     })
   if (withVolumes && first.volumes === undefined)
     throw requestRefused.make({
-      message: 'the first backup has no volumes: a peer runs an older Shoal. `shoal upgrade` mends that',
+      message: 'the first backup has no volumes: a node runs an older Shoal. Run `shoal upgrade`',
     })
   const data =
     first.volumes === undefined
@@ -188,9 +191,9 @@ export const backupVerb = defineVerb({
   ],
   run: async (context, [target = '.'], flags) => {
     if (flags.every !== undefined) return schedule(context, flags, target, flags.every)
-    if (flags.onPeers === true) throw badArgument.make({ argument: '--on-peers', expected: '--every with it' })
+    if (flags.onPeers === true) throw badArgument.make({ argument: '--on-peers', expected: '--every as well' })
     if (target === '-' && process.stdout.isTTY)
-      throw badArgument.make({ argument: '-', expected: 'a pipe or a file behind it, not a terminal' })
+      throw badArgument.make({ argument: '-', expected: 'output to a pipe or a file, not a terminal' })
     if (flags.volumes === true) await checkHoldsVolumes(target)
     const passphrase = await sealingOf(flags)
     if (flags.volumes === true)

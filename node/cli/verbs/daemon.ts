@@ -43,7 +43,7 @@ async function become(context: CliContext, options: GivenOptions, first: Exclude
     const given = Object.keys(others).find((flag) => !founding.some(([own]) => own === flag))
     const body: { [Field in FoundingField]?: string | undefined } = {}
     for (const [flag, field] of founding) body[field] = options[flag]
-    if (given !== undefined) throw badArgument.make({ argument: `--${given}`, expected: 'it at the daemon, which runs already (as a service: /etc/default/shoal, then `systemctl restart shoal`)' })
+    if (given !== undefined) throw badArgument.make({ argument: `--${given}`, expected: 'this option to be set on the daemon, which is already running (edit /etc/default/shoal, then run `systemctl restart shoal`)' })
     if (first.kind === 'join') await joinThrough(socket, first.invitation, (why) => context.out(`waiting: ${why}`))
     else await controlRequest(socket, controlRoutes.init.request({ body, timeoutMs: memberTimeoutMs }))
     say()

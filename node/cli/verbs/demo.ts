@@ -63,7 +63,7 @@ async function deploy(cluster: LocalCluster, client: Client, progress: Progress)
   const service = await client.resource(services).get('web-svr-lb', 'default')
   const port = service.spec?.ports?.[0]?.nodePort ?? 0
   const names = cluster.machines.map((machine) => machine.name)
-  await until('the node port did not answer on every peer', () => serves(cluster, names, port))
+  await until('the node port did not respond on every node', () => serves(cluster, names, port))
   for (const name of names) progress.step(`http://${cluster.machine(name).address}:${port}/ answers through ${name}`)
   await showDoors(cluster, client, progress)
   return port
@@ -72,7 +72,7 @@ async function deploy(cluster: LocalCluster, client: Client, progress: Progress)
 /** The load balancer address, and the Ingress by its host name. */
 async function showDoors(cluster: LocalCluster, client: Client, progress: Progress): Promise<void> {
   let address = ''
-  await until('the load balancer address did not answer', async () => {
+  await until('the load balancer address did not respond', async () => {
     address = (await client.resource(services).get('web-svr-lb', 'default')).status?.loadBalancer?.ingress?.[0]?.ip ?? ''
     return address !== '' && (await cluster.fetch(address, 80, '/', 500)).ok
   })
@@ -81,7 +81,7 @@ async function showDoors(cluster: LocalCluster, client: Client, progress: Progre
   // They have no Secrets for it.
   const guests = (await cluster.status()).peers.flatMap(({ role, name }) => (role === 'guest' ? [name] : []))
   for (const machine of cluster.machines.filter(({ name }) => !guests.includes(name))) {
-    await until('the Ingress did not answer by name', async () => (await cluster.fetch(machine.address, 80, '/', 500, host)).ok)
+    await until('the Ingress did not respond for its host', async () => (await cluster.fetch(machine.address, 80, '/', 500, host)).ok)
     progress.step(`http://${host}/ answers through ${machine.name}`)
   }
 }
@@ -92,9 +92,9 @@ async function killDaemon(cluster: LocalCluster, client: Client, port: number, p
   const pid = await cluster.killDaemon(victim)
   progress.step(`killed the daemon of ${victim} (kill -9 ${pid}); its Pods run on`)
   const others = cluster.machines.map((machine) => machine.name).filter((name) => name !== victim)
-  const servedMs = await until('the others did not serve', () => serves(cluster, others, port))
+  const servedMs = await until('the other nodes did not serve requests', () => serves(cluster, others, port))
   progress.step(`the page answers through every other peer after ${seconds(servedMs)}`)
-  const backMs = await until('the daemon did not come back', async () => (await isMember(cluster, victim)) && (await nodeReady(client, victim)) && (await serves(cluster, [victim], port)))
+  const backMs = await until('the daemon did not restart', async () => (await isMember(cluster, victim)) && (await nodeReady(client, victim)) && (await serves(cluster, [victim], port)))
   const same = (await webPods(client)).map((pod) => pod.metadata.uid).sort().join() === before
   progress.step(`${victim} is back after ${seconds(backMs)}; ${same ? 'its Pods were adopted, none was restarted' : 'Pods were replaced'}`)
 }
@@ -105,8 +105,8 @@ async function killMachine(cluster: LocalCluster, client: Client, port: number, 
   progress.step(`killed the machine of ${victim}, the leader: daemon, runtime and Pods are gone`)
   const others = cluster.machines.map((machine) => machine.name).filter((name) => name !== victim)
   const [answered, served, healed] = await Promise.all([
-    until('the API did not answer', async () => (await webPods(client).catch(() => [])).length > 0),
-    until('the Service did not answer', () => serves(cluster, others, port)),
+    until('the API did not respond', async () => (await webPods(client).catch(() => [])).length > 0),
+    until('the Service did not respond', () => serves(cluster, others, port)),
     until('the lost Pods were not replaced', async () => {
       const ready = await readyPods(client).catch(() => [])
       return ready.filter((pod) => pod.spec?.nodeName !== victim).length >= 3
@@ -116,7 +116,7 @@ async function killMachine(cluster: LocalCluster, client: Client, port: number, 
   progress.step(`the page answers through every other peer, ${goodRequests} times in a row, after ${seconds(served)}`)
   progress.step(`3 Pods are Ready elsewhere after ${seconds(healed)}`)
   await cluster.startMachine(victim)
-  const backMs = await until('the peer did not come back', async () => (await nodeReady(client, victim).catch(() => false)) && (await serves(cluster, [victim], port)))
+  const backMs = await until('the node did not return', async () => (await nodeReady(client, victim).catch(() => false)) && (await serves(cluster, [victim], port)))
   progress.step(`${victim} was switched on again, rejoined by itself and serves after ${seconds(backMs)}`)
 }
 

@@ -92,9 +92,9 @@ export const keysRotateVerb = defineVerb({
     )
     if (end === undefined)
       throw notReady.make({
-        what: 'the old keys still hold',
+        what: 'the old keys were not retired',
         seconds: endTimeoutMs / 1000,
-        hint: 'the cluster goes on by itself once it has a majority; `shoal status` shows what is missing',
+        hint: 'the rotation continues when the cluster has a quorum; see `shoal status`',
       })
     progress.step('the old keys are no longer valid')
     return 0

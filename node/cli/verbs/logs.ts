@@ -72,7 +72,7 @@ export const logsVerb = defineVerb({
       rejectFlags(flags, ['json', 'peer'], 'no service and no -p, because this flag applies to the daemon log')
       return (await import('../running/logs.ts')).runLogs(context, services, flags)
     }
-    rejectFlags(flags, serviceOnly, 'a service or -p with it')
+    rejectFlags(flags, serviceOnly, 'a service or -p as well')
     if (readYardConfig(context.home) === undefined)
       requireOwnMachine(context, flags, 'logs', '`shoal logs SERVICE` shows the logs of a service')
     if (process.platform !== 'linux')

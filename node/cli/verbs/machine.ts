@@ -103,7 +103,7 @@ export const upVerb = defineVerb({
       homes: homesOf(flags),
       founding: foundingOf(flags),
     }
-    if (options.apart && options.guests > 0) throw badArgument.make({ argument: '--apart --guests', expected: 'one of the two: machines apart join as what you invite them (`shoal token create --guest`)' })
+    if (options.apart && options.guests > 0) throw badArgument.make({ argument: '--apart --guests', expected: 'one of the two: with --apart, invite guests with `shoal token create --guest`' })
     const progress = lineProgress(context.out, () => performance.now())
     const project = resolve(dirname(context.main), '..')
     if (linkedProgram(project) === undefined) progress.step('linking the program, once for each version')

@@ -91,7 +91,7 @@ export const overlayVerb = defineVerb({
       })
     const range = flags.tunnelRange ?? ''
     if (range !== '' && to === 'vxlan')
-      throw badArgument.make({ argument: '--tunnel-range', expected: 'it only with wireguard' })
+      throw badArgument.make({ argument: '--tunnel-range', expected: 'this flag only with wireguard' })
     // A daemon that is not there at all is told at once.
     await askDaemon(context, flags, controlRoutes.status.request())
     const progress = lineProgress(context.out, () => performance.now())

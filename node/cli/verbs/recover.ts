@@ -64,7 +64,7 @@ async function waitForIncarnation(context: CliContext, flags: TargetFlags, befor
     return undefined
   }, { everyMs: pollMs, timeoutMs: backTimeoutMs })
   if (found !== undefined) return found
-  throw notReady.make({ what: 'no daemon of the new incarnation answered', seconds: backTimeoutMs / 1000, hint: 'without a supervisor it has to be started by hand: shoal daemon' })
+  throw notReady.make({ what: 'the recovered daemon did not respond', seconds: backTimeoutMs / 1000, hint: 'if it does not run as a service, start it with `shoal daemon`' })
 }
 
 const newKeys = 'The cluster has new keys. Recreate kubeconfigs (`shoal kubeconfig`) and invitations now. Restart Pods that use the API.'

@@ -39,11 +39,11 @@ const namingOf = (given: string): Naming => ({
   isFile: isBackupName,
   choose: (files) => {
     const { name, ofEach } = newestOf(files, Date.now())
-    if (name === undefined) throw notABackup.make({ reason: `there is none in ${given}` })
+    if (name === undefined) throw notABackup.make({ reason: `${given} contains no backups` })
     if (ofEach.length > 1)
       throw badArgument.make({
         argument: given,
-        expected: `one file, for it has backups of several clusters; their newest are ${ofEach.join(' and ')}`,
+        expected: `a single file, since this location has backups of several clusters; their newest are ${ofEach.join(' and ')}`,
       })
     return name
   },
@@ -147,7 +147,7 @@ async function restore(
   if (source === undefined)
     throw badArgument.make({
       argument: '-',
-      expected: '--yes with it, or a file: a pipe cannot be read again after you were asked',
+      expected: '--yes or a file, since a pipe cannot be read again after confirmation',
     })
   if (!(await confirmed(flags, 'restore', 'restore'))) {
     context.out('Nothing was done.')

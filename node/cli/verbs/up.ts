@@ -136,7 +136,7 @@ async function decide(options: UpOptions, progress: Progress): Promise<YardConfi
   const shares = sharesOf(before, { full: options.peers ?? (before === undefined ? homes?.length : undefined), guests: options.guests })
   if (shares.peers > machinesMost) throw badArgument.make({ argument: `${shares.peers} machines`, expected: `at most ${machinesMost}, guests included` })
   if (typeof options.homes === 'object' && options.homes.length > shares.peers) {
-    throw badArgument.make({ argument: `--homes ${options.homes.join(',')}`, expected: `at most ${shares.peers} places, one for each machine` })
+    throw badArgument.make({ argument: `--homes ${options.homes.join(',')}`, expected: `at most ${shares.peers} entries, one for each machine` })
   }
   const running = yardRuns(options.home)
   return {
@@ -246,7 +246,7 @@ async function allReady(machines: readonly MachineLayout[], { readyMs }: Pace, p
     if (missing.length > 0) now.step(`${machines.length - missing.length} of ${machines.length} peers are Ready`)
     return missing.length === 0
   }, { everyMs: pollMs, timeoutMs: readyMs })
-  if (!isReady) throw notReady.make({ what: 'not every peer was Ready', seconds: Math.round(readyMs / 1000), hint: missing.map((machine) => `${machine.name}: ${lastWords(machine)}`).join('\n') })
+  if (!isReady) throw notReady.make({ what: 'not every node was Ready', seconds: Math.round(readyMs / 1000), hint: missing.map((machine) => `${machine.name}: ${lastWords(machine)}`).join('\n') })
   progress.step(`${machines.length} peers are Ready`)
 }
 
@@ -268,7 +268,7 @@ export async function up(options: UpOptions, progress: Progress): Promise<YardCo
   await allReady(machines, pace, progress)
   // On a busy machine the relay's program may start for longer than the peers take.
   if (!(await pollUntil(() => relayListens(config.apiPort), { everyMs: pollMs, timeoutMs: pace.daemonMs }))) {
-    throw notReady.make({ what: 'the relay to the API does not listen', seconds: Math.round(pace.daemonMs / 1000), hint: `its log is ${join(config.home, 'relay.log')}` })
+    throw notReady.make({ what: 'the API relay did not start', seconds: Math.round(pace.daemonMs / 1000), hint: `its log is ${join(config.home, 'relay.log')}` })
   }
   if (config.homes === undefined) await keepPool(config)
   await routeInternalAddresses(config)

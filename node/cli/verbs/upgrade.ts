@@ -70,7 +70,7 @@ async function sendCopy(
 /** The processor that --arch names, as Node calls it. */
 function namedProcessor(arch: string | undefined, file: string | undefined): string | undefined {
   if (arch === undefined) return undefined
-  if (file !== undefined) throw badArgument.make({ argument: '--arch', expected: 'no file with it' })
+  if (file !== undefined) throw badArgument.make({ argument: '--arch', expected: 'either this flag or a file' })
   if (arch === 'amd64' || arch === 'x64') return 'x64'
   if (arch === 'arm64') return arch
   throw badArgument.make({ argument: `--arch ${arch}`, expected: 'amd64 or arm64' })
@@ -202,7 +202,7 @@ export const upgradeVerb = defineVerb({
     if (file !== undefined && !existsSync(file))
       throw badArgument.make({
         argument: file,
-        expected: 'a release archive for Linux, or a package that `shoal bundle` wrote',
+        expected: 'a release archive for Linux, or a package from `shoal bundle`',
       })
     const progress = lineProgress(context.out, () => performance.now())
     if (flags.abort === true) await askDaemon(context, flags, controlRoutes.abortUpgrade.request())

@@ -33,7 +33,7 @@ export const volumeBackupVerb = defineVerb({
   ],
   run: async (context, [claim, target = '.'], flags) => {
     if (target === '-' && process.stdout.isTTY)
-      throw badArgument.make({ argument: '-', expected: 'a pipe or a file behind it, not a terminal' })
+      throw badArgument.make({ argument: '-', expected: 'output to a pipe or a file, not a terminal' })
     if (!isVolumeName(claim)) checkClaim(claim)
     const content = await askDaemon(
       context,
@@ -99,7 +99,8 @@ export const volumeRevertVerb = defineVerb({
   run: async (context, [claim], flags) => {
     checkClaim(claim)
     const steps = flags.steps ?? '1'
-    if (!/^[1-9]\d*$/.test(steps)) throw badArgument.make({ argument: `--steps ${steps}`, expected: 'a number from 1' })
+    if (!/^[1-9]\d*$/.test(steps))
+      throw badArgument.make({ argument: `--steps ${steps}`, expected: 'a number of at least 1' })
     const { replacedMs } = await askDaemon(
       context,
       flags,

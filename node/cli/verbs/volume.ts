@@ -87,7 +87,7 @@ export const volumeAbandonVerb = defineVerb({
     }
     const request = controlRoutes.abandonVolume.request({ body: { claim, force: flags.force === true } })
     await askDaemon(context, flags, request)
-    if (volume === undefined) throw requestRefused.make({ message: `the claim ${claim} was made a moment ago` })
+    if (volume === undefined) throw requestRefused.make({ message: `the claim ${claim} was only just created` })
     context.out((await remade(context, flags, volume))
       ? `${claim} is recreated, and gets an empty volume where its Pod runs.`
       : `${claim} is abandoned, and will be recreated when no Pod uses it: ${volume.pods.map((pod) => `${pod.name} on ${pod.node || 'no peer'}`).join(', ')}.`)

@@ -71,7 +71,7 @@ export async function answerAbout(client: Client, { kind: word, namespace, name 
   if (typeof answer !== 'string') return answer
   // Rejects with the server's own words for what is missing or hidden.
   await resourceOf(client, subject).get(name, subject.namespace)
-  throw requestRefused.make({ message: `the ${kind.kind} ${name} was made just now; ask again` })
+  throw requestRefused.make({ message: `the ${kind.kind} ${name} was only just created; try again` })
 }
 
 /** What is wrong with the object, what to do, and how the logs of failing containers end; one line if all is well. */

@@ -31,7 +31,7 @@ async function readableNamespaces(client: Client): Promise<readonly string[]> {
 export async function scopeOf(client: Client, named: string | undefined): Promise<readonly string[]> {
   if (named === undefined) {
     const readable = await readableNamespaces(client)
-    if (readable.length === 0) throw requestRefused.make({ message: 'you may not read anything in any namespace' })
+    if (readable.length === 0) throw requestRefused.make({ message: 'you do not have read access to any namespace' })
     return readable
   }
   const itself = await fetchItems(client, { kind: kinds.namespaces, namespace: '', name: named })
@@ -39,6 +39,7 @@ export async function scopeOf(client: Client, named: string | undefined): Promis
   const mayRead = await resourceOf(client, { kind: kinds.pods, namespace: named })
     .list({ namespace: named, limit: 1 })
     .then(() => true, ifOutOfReach(false))
-  if (!mayRead) throw requestRefused.make({ message: `you may not read the Pods of the namespace ${named}` })
+  if (!mayRead)
+    throw requestRefused.make({ message: `you do not have permission to read Pods in the namespace ${named}` })
   return [named]
 }

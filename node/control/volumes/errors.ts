@@ -3,38 +3,39 @@ import { defineError } from '../../base/errors.ts'
 
 export const volumesNeedUpgrade = defineError({
   code: 'SHOAL_VOLUMES_NEED_UPGRADE',
-  message: () => 'not all peers run a Shoal that can move volumes or fill them from copies',
-  remedy: 'Nothing was changed. Bring them all to this version: `shoal upgrade`.',
+  message: () => 'some nodes run a version of Shoal that cannot move volumes or recover them from copies',
+  remedy: 'Nothing was changed. Upgrade all nodes with `shoal upgrade`.',
 })
 
 export const noSuchPlace = defineError<{ peer: string; peers: readonly string[] }>({
   code: 'SHOAL_NO_SUCH_PLACE',
-  message: ({ peer, peers }) => `there is no peer ${peer} that could get the volume; there are ${peers.join(', ')}`,
-  remedy: 'Nothing was changed. Name one of these, or leave --to out: the scheduler chooses then.',
+  message: ({ peer, peers }) =>
+    `there is no node ${peer} that can receive the volume; available nodes: ${peers.join(', ')}`,
+  remedy: 'Nothing was changed. Specify an available node, or omit --to to let the scheduler choose.',
 })
 
 export const volumeChanged = defineError<{ claim: string }>({
   code: 'SHOAL_VOLUME_CHANGED',
-  message: ({ claim }) => `the claim ${claim} has got another volume meanwhile`,
-  remedy: 'Nothing was changed. See what it has now: `shoal volume copies`.',
+  message: ({ claim }) => `the claim ${claim} now has a different volume`,
+  remedy: 'Nothing was changed. Check its current volume with `shoal volume copies`.',
 })
 
 export const notSetAside = defineError<{ volume: string }>({
   code: 'SHOAL_NOT_SET_ASIDE',
-  message: ({ volume }) => `${volume} is no volume that is set aside, or its claim is just going back to it`,
+  message: ({ volume }) => `${volume} is not a set-aside volume, or its claim is switching back to it`,
   remedy:
-    'Nothing was changed. `shoal volume list` shows those that are. A volume that a claim has is deleted with its claim.',
+    'Nothing was changed. `shoal volume list` shows the set-aside volumes. To delete a volume that is in use, delete its claim.',
 })
 
 export const peerHoldsLastCopies = defineError<{ peer: string; claims: readonly string[] }>({
   code: 'SHOAL_PEER_HOLDS_LAST_COPIES',
-  message: ({ peer, claims }) => `${peer} has data that no other peer has: ${claims.join(', ')}`,
+  message: ({ peer, claims }) => `${peer} has data that no other node has: ${claims.join(', ')}`,
   remedy:
-    'Nothing was changed. Bring it back for `shoal volume recover`, or discard what is set aside (`shoal volume list`). If it is gone for good, or in other hands, add --force.',
+    'Nothing was changed. Start the node and run `shoal volume recover`, or discard its set-aside volumes (`shoal volume list`). If the node is permanently lost or stolen, add --force.',
 })
 
 export const volumeBusy = defineError<{ claim: string; reason: string }>({
   code: 'SHOAL_VOLUME_BUSY',
   message: ({ claim, reason }) => `the volume of ${claim} ${reason}`,
-  remedy: 'Wait until the move or recovery has ended (`shoal volume list`), and run the command again.',
+  remedy: 'Wait for the move or recovery to finish (`shoal volume list`), then run the command again.',
 })

@@ -62,7 +62,7 @@ export async function unpack(folders: VolumeFolders, clock: Clock, work: Unpacki
         )
     }
     if ((await realpath(next)) !== join(await realpath(workshop), name))
-      throw notCopied.make({ reason: 'the copy holds no folder' })
+      throw notCopied.make({ reason: 'the copy contains no folder' })
     await sync(next)
     signal.throwIfAborted()
     await rename(next, folder)
@@ -82,7 +82,7 @@ async function removeAll(workshop: string, paths: readonly string[]): Promise<vo
   const root = await realpath(workshop)
   for (const path of paths.map((one) => join(root, one))) {
     const above = await realpath(dirname(path)).catch(ifMissing(undefined))
-    if (above !== dirname(path)) throw notCopied.make({ reason: 'the copy names a file behind a link' })
+    if (above !== dirname(path)) throw notCopied.make({ reason: 'the copy contains a path through a symbolic link' })
     await rm(path, { recursive: true, force: true })
   }
 }
@@ -92,7 +92,9 @@ async function checkRoom(workshop: string, { bytes }: Copy): Promise<void> {
   const freeBytes = bavail * bsize - Math.min(spareBytes, (blocks * bsize) / 20)
   const megabytes = (count: number): string => `${Math.max(0, Math.round(count / 1e6))} MB`
   if (bytes > freeBytes)
-    throw notCopied.make({ reason: `it takes ${megabytes(bytes)}, and the disk has room for ${megabytes(freeBytes)}` })
+    throw notCopied.make({
+      reason: `it needs ${megabytes(bytes)}, but the disk has only ${megabytes(freeBytes)} available`,
+    })
 }
 
 /** Restic 0.14 says nothing of its progress. */

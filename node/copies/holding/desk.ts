@@ -59,13 +59,12 @@ export class Desk {
     const { method, headers } = exchange.request
     const [, repository = path, id] = trialReadPath.exec(path) ?? []
     const target = targetOf(repository)
-    if (target === undefined)
-      throw repositoryRefused.make({ httpStatus: 400, reason: 'this is no path of a repository' })
-    if (holder !== self && !isFullPeer(self)) throw forbidden(`${self} is a guest, and passes no requests on`)
+    if (target === undefined) throw repositoryRefused.make({ httpStatus: 400, reason: 'invalid repository path' })
+    if (holder !== self && !isFullPeer(self)) throw forbidden(`${self} is a guest, and does not forward requests`)
     const right = machine === undefined || isFullPeer(machine) ? undefined : this.#rightOf(machine, holder, target)
     const isReading = method === 'GET' || method === 'HEAD'
     if (right?.may === 'nothing' || (right?.may === 'read' && !isReading))
-      throw forbidden(`${machine} is a guest, and this is no repository of its volumes`)
+      throw forbidden(`${machine} is a guest, and this repository does not belong to its volumes`)
     if (id !== undefined) {
       exchange.response.end(await this.#deps.readers.read({ holder, repository, id }, machine ?? '', signal))
       return
@@ -105,7 +104,7 @@ export class Desk {
     this.#used.set(name, used)
     if (used.bytes + addedBytes > mostBytes) {
       throw holderFull.make({
-        reason: `the copies of a guest's volume may take ${guestSizeFactor} times what its claim asks for: raise spec.resources.requests.storage`,
+        reason: `copies of a guest's volume are limited to ${guestSizeFactor} times the size of its claim: raise spec.resources.requests.storage`,
       })
     }
     used.bytes += addedBytes

@@ -89,7 +89,7 @@ export class Holders {
       await this.#deps.client.resource(secrets).get(name, copiesNamespace).catch(ifNotFound(undefined)),
     )
     if (fields['to'] === undefined)
-      throw holderFailed.make({ reason: `there is no Secret ${copiesNamespace}/${name} that says where it is` })
+      throw holderFailed.make({ reason: `the Secret ${copiesNamespace}/${name} with its location is missing` })
     // A folder may be on one machine only.
     const { peer = this.#deps.self } = fields
     if (peer !== this.#deps.self) return this.#through(peer, holder, signal)
@@ -100,7 +100,7 @@ export class Holders {
     const { membership, isFullPeer } = this.#deps
     const found = membership.members().find(({ name, state }) => state === 'alive' && isFullPeer(name))
     if (found === undefined)
-      throw holderFailed.make({ reason: 'no full peer is reached, through which a guest gets there' })
+      throw holderFailed.make({ reason: 'a guest needs a full peer to access it, and none is reachable' })
     return found.name
   }
 

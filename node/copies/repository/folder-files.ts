@@ -96,7 +96,7 @@ export class FolderFiles implements RepositoryFiles {
     if (bavail * bsize - sizeBytes >= (file.kind === 'data' ? reserveBytes : reserveBytes / 2)) return
     if (await this.#makeRoom()) return this.#keepReserve(file, sizeBytes)
     throw holderFull.make({
-      reason: `its disk has no room for it: the last ${Math.round(reserveBytes / 2 ** 20)} MiB stay free`,
+      reason: `its disk does not have enough space: the last ${Math.round(reserveBytes / 2 ** 20)} MiB are reserved`,
     })
   }
 

@@ -87,8 +87,7 @@ export class RemoteFiles implements RepositoryFiles {
 
   async #listing(path: string): Promise<Json> {
     const listing = jsonIn(await bodyOf(await this.#ask('GET', path)))
-    if (!Array.isArray(listing))
-      throw holderFailed.make({ reason: 'it answers with something that is no list of files' })
+    if (!Array.isArray(listing)) throw holderFailed.make({ reason: 'it returned an invalid file list' })
     return listing
   }
 
@@ -114,7 +113,7 @@ export class RemoteFiles implements RepositoryFiles {
         resolve,
       )
       // This one counts from the moment of the connection on.
-      outgoing.setTimeout(holderSilentMs, () => outgoing.destroy(holderFailed.make({ reason: 'it does not answer' })))
+      outgoing.setTimeout(holderSilentMs, () => outgoing.destroy(holderFailed.make({ reason: 'it does not respond' })))
       outgoing.on('error', fail)
       pipeline(content, outgoing).catch(fail)
     })
@@ -122,12 +121,12 @@ export class RemoteFiles implements RepositoryFiles {
 }
 
 const unreached = (error: unknown): Error =>
-  error instanceof ShoalError ? error : holderFailed.make({ reason: `it is not reached (${messageOf(error)})` }, error)
+  error instanceof ShoalError ? error : holderFailed.make({ reason: `it is unreachable (${messageOf(error)})` }, error)
 
 /** The body of a success. Throws holderFailed, holderFull. */
 async function bodyOf(response: IncomingMessage): Promise<string> {
   const chunks: Buffer[] = []
-  const bounded = upTo(listingMostBytes, () => holderFailed.make({ reason: 'its answer is too long' }))
+  const bounded = upTo(listingMostBytes, () => holderFailed.make({ reason: 'its response is too long' }))
   try {
     for await (const chunk of bounded(response)) chunks.push(chunk)
   } catch (error) {

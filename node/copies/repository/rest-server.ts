@@ -41,7 +41,7 @@ export async function serveFiles(files: RepositoryFiles, target: Target, exchang
   else if (target.is === 'repository' && method === 'DELETE') await files.removeAll(target.repository)
   // A repository comes into being with its first file.
   else if (target.is !== 'repository' || method !== 'POST')
-    throw repositoryRefused.make({ httpStatus: 405, reason: `${method} does nothing at this path` })
+    throw repositoryRefused.make({ httpStatus: 405, reason: `${method} is not allowed at this path` })
   response.writeHead(200).end()
 }
 
@@ -72,7 +72,7 @@ async function receive(
   if (!(sizeBytes <= fileMostBytes))
     throw repositoryRefused.make({
       httpStatus: 413,
-      reason: `a file must say its length, which is at most ${fileMostBytes} bytes`,
+      reason: `a file needs a Content-Length of at most ${fileMostBytes} bytes`,
     })
   await files.save(repository, file, verified(request, file), sizeBytes)
 }
@@ -87,7 +87,7 @@ async function* verified(request: IncomingMessage, file: FileName): AsyncGenerat
     last = chunk
   }
   if (file.kind !== 'config' && hash.digest('hex') !== file.name)
-    throw repositoryRefused.make({ httpStatus: 400, reason: `${pathOf(file)} was changed on its way` })
+    throw repositoryRefused.make({ httpStatus: 400, reason: `${pathOf(file)} was corrupted in transit` })
   // Held back until now: whoever knows the length would take the file for whole.
   if (last !== undefined) yield last
 }
@@ -106,7 +106,7 @@ async function send(
   const missing = (): Error => copyDamaged.make({ reason: `the file ${pathOf(file)} is missing` })
   if (sizeBytes === undefined) throw missing()
   const range = rangeIn(request.headers.range ?? 'bytes=0-', sizeBytes)
-  if (range === undefined) throw copyDamaged.make({ reason: `the file ${pathOf(file)} is cut off` })
+  if (range === undefined) throw copyDamaged.make({ reason: `the file ${pathOf(file)} is truncated` })
   const content = await files.read(repository, file, range)
   if (content === undefined) throw missing()
   const length = range.end - range.start + 1

@@ -98,7 +98,7 @@ export class Restic {
       .map(jsonIn)
       .findLast((line) => stringIn(line, 'message_type') === 'summary')
     const id = stringIn(summary, 'snapshot_id')
-    if (!isSnapshotId(id)) throw resticFailed.make({ status: 0, reason: 'restic has named no snapshot' })
+    if (!isSnapshotId(id)) throw resticFailed.make({ status: 0, reason: 'restic did not report a snapshot ID' })
     return { id: id.slice(0, idChars), bytes: numberIn(summary, 'total_bytes_processed') ?? 0 }
   }
 
@@ -269,10 +269,11 @@ function complaintIn(line: string): string {
 }
 
 function reasonOf(status: number, stderr: string): string {
-  if (status === notFound) return 'this machine has no restic: install it there (apt install restic)'
-  if (status >= firstBySignal) return `restic was ended by signal ${status - firstBySignal}, perhaps for want of memory`
+  if (status === notFound) return 'this node has no restic: install it there (apt install restic)'
+  if (status >= firstBySignal)
+    return `restic was killed by signal ${status - firstBySignal}, possibly because memory ran out`
   if (stderr.includes('unsupported repository version'))
-    return 'the restic of this machine is too old for this copy: use another machine, or install restic 0.14 or later'
+    return 'restic on this node is too old for this copy: use another node, or install restic 0.14 or later'
   const said = stderr.trim().split('\n').slice(0, 3).map(complaintIn).join('; ').slice(0, reasonChars)
   return status === incomplete ? `restic cannot read all files: ${said}` : outputMarks.restic + said
 }

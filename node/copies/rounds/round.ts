@@ -197,7 +197,7 @@ export class Round {
     )
       return folder
     throw notCopied.make({
-      reason: 'the folder of the volume is gone from its peer: have the claim come back from a copy',
+      reason: "the volume's folder is missing on its node: restore it from a copy with `shoal volume recover`",
     })
   }
 

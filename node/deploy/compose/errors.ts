@@ -11,13 +11,14 @@ export function findingText({ file, line, key, text }: Finding): string {
 export const noProject = defineError<{ readonly folder: string }>({
   code: 'SHOAL_NO_PROJECT',
   message: ({ folder }) => `${folder} has neither a compose file nor a Dockerfile`,
-  remedy: 'Go to the folder of your application, name a compose file with -f, or name an image: `shoal deploy IMAGE`.',
+  remedy:
+    "Run the command in your application's folder, specify a compose file with -f, or deploy an image with `shoal deploy IMAGE`.",
 })
 
 export const invalidProject = defineError<Finding>({
   code: 'SHOAL_INVALID_PROJECT',
   message: findingText,
-  remedy: 'Correct that and deploy again. Nothing was changed in the cluster.',
+  remedy: 'Fix the error and deploy again. Nothing was changed in the cluster.',
 })
 
 export const projectRefused = defineError<{ readonly findings: readonly Finding[] }>({
@@ -25,7 +26,7 @@ export const projectRefused = defineError<{ readonly findings: readonly Finding[
   message: ({ findings }) =>
     ['the project cannot be deployed as it is written:', ...findings.map(findingText)].join('\n  '),
   remedy:
-    'Change these keys, in the file or in a second one that you add with -f; docs/compose.md says what each key becomes.',
+    'Change these keys in the file, or override them in a second file with -f. docs/compose.md lists the supported keys.',
 })
 
 /** The error for something that is written wrongly at a place. */

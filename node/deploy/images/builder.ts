@@ -123,7 +123,7 @@ export async function findBuilders(environment: Environment): Promise<Builders> 
   const chosen = environment['SHOAL_BUILDER'] ?? ''
   const wanted = programs.filter((program) => chosen === '' || program === chosen)
   if (wanted.length === 0)
-    throw noBuilder.make({ reason: `SHOAL_BUILDER is "${chosen}", and none of ${programs.join(', ')}` })
+    throw noBuilder.make({ reason: `SHOAL_BUILDER is "${chosen}", but must be one of ${programs.join(', ')}` })
   const answers = await Promise.all(
     wanted.map(async (program) => ({ program, ...(await ask(program, ['version'], environment)) })),
   )

@@ -52,12 +52,12 @@ export async function runBuild(builder: Builder, order: BuildOrder, deps: Sender
   if (isForeign && lacksProcessor.test(lastLines)) {
     throw wrongProcessor.make({
       name,
-      reason: `${builder.program} cannot build for linux/${architecture} here. It says:\n${lastLines}`,
+      reason: `${builder.program} cannot build for linux/${architecture} here:\n${lastLines}`,
     })
   }
   const hint = hints.filter(([said]) => said.test(lastLines)).map(([, text]) => text)
   if (isConfined && lacksFile.test(lastLines)) hint.push(snapHint)
-  throw failed(['it says:', lastLines, ...hint].join('\n'))
+  throw failed(['its output was:', lastLines, ...hint].join('\n'))
 }
 
 /** Whether `COPY .` could put the temporary copies of secrets into the image. */
@@ -72,7 +72,7 @@ async function dockerfileOf(
 ): Promise<string | undefined> {
   const isLocal = isAbsolute(build.context)
   const isThere = !isLocal || statSync(build.context, { throwIfNoEntry: false })?.isDirectory() === true
-  if (!isThere) throw failed(`its context ${build.context} does not exist, or is no folder`)
+  if (!isThere) throw failed(`its context ${build.context} does not exist, or is not a folder`)
   if (build.dockerfileInline !== undefined) {
     const file = join(folder, 'Dockerfile')
     await writeFile(file, build.dockerfileInline)
@@ -97,7 +97,7 @@ async function secretFiles(
   const files = new Map<string, string>()
   for (const secret of build.secrets ?? []) {
     if (/[,"=\n]/.test(secret.id))
-      throw failed(`the id of the secret ${JSON.stringify(secret.id)} has a character that builders do not take`)
+      throw failed(`the ID of the secret ${JSON.stringify(secret.id)} contains an invalid character`)
     const file = join(folder, `secret-${files.size}`)
     const written = 'file' in secret ? copyFile(secret.file, file) : writeFile(file, secret.value, { mode: 0o600 })
     await written.catch((error: unknown) => {

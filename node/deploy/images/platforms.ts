@@ -19,7 +19,7 @@ export function architecturesFor(
   const allowed = platforms.map(architectureIn)
   const chosen = cluster.filter((architecture) => platforms.length === 0 || allowed.includes(architecture))
   if (chosen.length > 0) return chosen
-  if (cluster.length === 0) throw wrongProcessor.make({ name, reason: 'no machine has said which it has yet' })
+  if (cluster.length === 0) throw wrongProcessor.make({ name, reason: 'no node has reported its architecture yet' })
   const machines = cluster.map((architecture) => `linux/${architecture}`).join(' and ')
-  throw wrongProcessor.make({ name, reason: `it is for ${platforms.join(' and ')}, and the machines are ${machines}` })
+  throw wrongProcessor.make({ name, reason: `it is for ${platforms.join(' and ')}, but the nodes are ${machines}` })
 }

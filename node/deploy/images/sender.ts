@@ -116,7 +116,7 @@ class Sender implements ImageSender {
     if (architectureOf(saved) === architecture) return saved
     throw wrongProcessor.make({
       name,
-      reason: `${builder.program} was asked for linux/${architecture}, and has built for ${architectureOf(saved)}`,
+      reason: `${builder.program} built for ${architectureOf(saved)} instead of linux/${architecture}`,
     })
   }
 
@@ -133,7 +133,7 @@ class Sender implements ImageSender {
       throw buildFailed.make({
         name,
         builder: builder.program,
-        reason: `its context ${context} was not built for linux/${architecture} before it`,
+        reason: `its context ${context} has not been built for linux/${architecture}`,
       })
     }
     return Object.fromEntries(Object.entries(additionalContexts).map(([key, context]) => [key, resolved(context)]))

@@ -174,7 +174,7 @@ function startable(
   throw operationRefused.make({
     operation,
     service,
-    reason: `it does not keep running; \`shoal run ${service}\` runs it now`,
+    reason: `it is not a long-running service; \`shoal run ${service}\` runs it now`,
   })
 }
 
@@ -276,8 +276,8 @@ export async function restartServices(
 }
 
 function whyNotScalable(object: WorkloadObject, replicas: number): string | undefined {
-  if (object.kind === 'DaemonSet') return 'it runs once on every machine'
-  if (object.kind !== 'Deployment') return 'it does not keep running'
+  if (object.kind === 'DaemonSet') return 'it runs one replica on every node'
+  if (object.kind !== 'Deployment') return 'it is not a long-running service'
   if (replicas <= 1 || !isOnlyWriter(object)) return undefined
   return 'all replicas would write to the same volume, which destroys a database. If the program can share its files, set deploy.replicas in the compose file'
 }

@@ -16,7 +16,7 @@ export const registryFailed = defineError<{
 export const pullFailed = defineError<{ readonly image: string; readonly reason: string }>({
   code: 'SHOAL_PULL_FAILED',
   message: ({ image, reason }) => `cannot check for a newer ${image}: ${reason}`,
-  remedy: 'No service was changed. Fix the cause, or deploy without --pull to keep the images that run.',
+  remedy: 'No service was changed. Fix the cause, or deploy without --pull to keep the current images.',
 })
 
 /** The file or the credential helper of `docker login` gives no usable login. */

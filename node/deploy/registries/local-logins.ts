@@ -80,7 +80,7 @@ async function askHelper(config: Json, registry: string, env: Environment): Prom
     if (stdout.includes('credentials not found')) return undefined
     throw loginUnreadable.make({ registry, reason: `${program} failed: ${stderr.trim() || stdout.trim()}` })
   }
-  const answer = parseLogins(stdout, `the answer of ${program}`, registry)
+  const answer = parseLogins(stdout, `the output of ${program}`, registry)
   const username = stringIn(answer, 'Username')
   const password = stringIn(answer, 'Secret')
   if (password === '') return undefined

@@ -114,7 +114,8 @@ class Repository {
     }
     const value = this.#jsonOf(reply)
     const digest = `sha256:${hash('sha256', reply.body)}`
-    if (isDigest(reference) && digest !== reference) throw this.#failure(`it sent something else for ${reference}`)
+    if (isDigest(reference) && digest !== reference)
+      throw this.#failure(`it returned the wrong content for ${reference}`)
     return { digest, value }
   }
 
@@ -177,10 +178,10 @@ class Repository {
     try {
       const answer = await askOutside(url, { headers, signal: AbortSignal.any([timeout, this.#query.signal]) })
       this.#hasAnswered = true
-      const body = await buffer(upTo(documentMaxBytes, () => this.#failure('its answer is too long'))(answer))
+      const body = await buffer(upTo(documentMaxBytes, () => this.#failure('its response is too long'))(answer))
       return { url, status: answer.statusCode ?? 0, headers: answer.headers, body }
     } catch (error) {
-      throw timeout.aborted ? this.#failure(`no answer within ${waitMs / 1000} s`) : error
+      throw timeout.aborted ? this.#failure(`no response within ${waitMs / 1000} s`) : error
     }
   }
 

@@ -191,7 +191,7 @@ async function recover(
   options: DeployOptions,
 ): Promise<string> {
   if (earlier.length === 0) return 'nothing was changed'
-  if (!options.goesBack) return 'it stays as it is, as you asked'
+  if (!options.goesBack) return 'it was not rolled back, as requested'
   const hasRunBefore = [...live, ...earlier.flatMap(({ object }) => object ?? [])].some(
     (object) => isWorkload(object) && !earlier.some((one) => one.key === keyOf(object) && one.object === undefined),
   )
@@ -199,9 +199,9 @@ async function recover(
   const failures = await goBack(session, earlier, options.timeoutMs)
   for (const { workload } of failures) await deps.explain(workload)
   if (failures.length > 0)
-    return `the earlier version is back, but this does not run with it either: ${namesOf(failures).join(', ')}`
-  if (hasRunBefore) return 'what ran before runs again'
-  return `nothing of the project runs${[...live, ...plan.writes].some(isVolume) ? ', and its volumes stay' : ''}`
+    return `the previous version was restored, but these services are still not running: ${namesOf(failures).join(', ')}`
+  if (hasRunBefore) return 'the previous version is running again'
+  return `the project is not running${[...live, ...plan.writes].some(isVolume) ? ', and its volumes are kept' : ''}`
 }
 
 /** `steady` is the session that no interruption ends: going back and cleaning up are done to their end. */

@@ -30,7 +30,7 @@ export const digestOf = (text: string): string => `sha256:${createHash('sha256')
 async function fetchKeys(address: ProviderAddress): Promise<KnownKeys> {
   const metadata = await discoverProvider(address)
   const { keys } = await providerDocument(metadata.keysUrl, address.ca)
-  if (!Array.isArray(keys)) throw providerFailed.make({ url: metadata.keysUrl, why: 'its answer has no keys' })
+  if (!Array.isArray(keys)) throw providerFailed.make({ url: metadata.keysUrl, why: 'its response has no keys' })
   return { metadata, keySet: createLocalJWKSet({ keys }), digest: digestOf(JSON.stringify(keys)), count: keys.length }
 }
 

@@ -38,12 +38,12 @@ export async function archiveNames(archive: string, shown = archive): Promise<re
     throw imageLoadFailed.make({
       archive: shown,
       reason:
-        'it does not say what its image is called. Name it when you write it: `docker save app:1`, `skopeo copy … oci-archive:app.tar:app:1`',
+        'its image has no name. Include one when you save it: `docker save app:1`, `skopeo copy … oci-archive:app.tar:app:1`',
     })
   // `ctr` gets the names as arguments.
   const optionLike = names.find((name) => name.startsWith('-'))
   if (optionLike !== undefined)
-    throw imageLoadFailed.make({ archive: shown, reason: `${JSON.stringify(optionLike)} is not the name of an image` })
+    throw imageLoadFailed.make({ archive: shown, reason: `${JSON.stringify(optionLike)} is not a valid image name` })
   return names
 }
 

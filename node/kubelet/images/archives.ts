@@ -184,7 +184,7 @@ export class Archives {
     const [wanted, most] = [Math.ceil(sizeBytes / 1_000_000), Math.floor(mostBytes / 1_000_000)]
     throw kubeletRefused.make({
       httpStatus: 413,
-      reason: `the new layers have ${wanted} MB, and the disk has room for ${most} MB of them`,
+      reason: `the new layers need ${wanted} MB, but the disk has only ${most} MB available`,
     })
   }
 
@@ -249,7 +249,7 @@ export class Archives {
           this.#refused.add({ cause: 'size' })
           return kubeletRefused.make({
             httpStatus: 413,
-            reason: `the archive has more than ${Math.round(mostBytes / 1_000_000)} MB, and the disk has no room for that`,
+            reason: `the archive exceeds the ${Math.round(mostBytes / 1_000_000)} MB available on the disk`,
           })
         }
         // The stream must live on: whoever sends it is answered over the same connection.
@@ -271,7 +271,7 @@ export class Archives {
     this.#refused.add({ cause: 'number' })
     throw kubeletRefused.make({
       httpStatus: 429,
-      reason: `${archivesAtOnce} image archives are under way here; try again when one of them is done`,
+      reason: `this node is already transferring ${archivesAtOnce} image archives; try again later`,
     })
   }
 

@@ -175,7 +175,7 @@ export class Images implements ImageStore {
     if (isUploaded(image)) await this.#uploaded.take(image, from)
     // What a name means here already is never changed for the sake of a copy.
     else if (await this.#archives.status(image) === undefined && !await this.#loadFromPeers(image, from)) {
-      throw peerImageRefused.make({ image, reason: 'no peer that was asked gives it' })
+      throw peerImageRefused.make({ image, reason: 'no node provided it' })
     }
     this.#added()
   }

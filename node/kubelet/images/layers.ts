@@ -9,7 +9,8 @@ import { peerImageRefused } from '../errors.ts'
 
 /** Writes it into the file. Throws peerImageRefused if it is another one. */
 export async function receiveLayer(image: string, layer: Descriptor, source: Readable, file: string): Promise<void> {
-  const wrong = (): Error => peerImageRefused.make({ image, reason: `what it sends is not the layer ${layer.digest}` })
+  const wrong = (): Error =>
+    peerImageRefused.make({ image, reason: `the received data does not match the layer ${layer.digest}` })
   await pipeline(source, upTo(layer.size, wrong), createWriteStream(file))
   if ((await fileDigest(file)) !== layer.digest) throw wrong()
 }

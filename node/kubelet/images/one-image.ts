@@ -57,12 +57,12 @@ async function survey(
     const entry = await entryAt(file, at, refused)
     if (entry === undefined) break
     if (!entry.name.startsWith('blobs/')) blobsEnd ??= at
-    else if (blobsEnd !== undefined) throw refused('its archive has blobs behind the descriptions')
+    else if (blobsEnd !== undefined) throw refused('its archive has blobs after the metadata')
     if (entry.name === 'index.json') index = entry
     at = entry.at + paddedSize(entry.sizeBytes)
   }
   if (blobsEnd === undefined || index === undefined || index.sizeBytes > archiveIndexBytes)
-    throw refused('its archive has no index.json, or a very long one')
+    throw refused("its archive's index.json is missing or too large")
   return { blobsEnd, index }
 }
 
@@ -85,7 +85,7 @@ async function entryAt(
   const { cksumValid, path: name = '', size, type, uname } = new Header(block)
   // Only ustar headers get a `uname`. Readers disagree on the prefix of a name in other formats.
   const isUstar = cksumValid && uname !== undefined
-  if (!isUstar || size === undefined) throw refused('its archive is of another form than peers write')
+  if (!isUstar || size === undefined) throw refused('its archive has an unexpected format')
   const sizeBytes = saidBytes ?? size
   if (sizeBytes > maxEntryBytes) throw refused('its archive has an entry with an impossible size')
   if (type === 'ExtendedHeader' && saidBytes === undefined) {
@@ -97,7 +97,7 @@ async function entryAt(
   }
   const isFolder = name.endsWith('/')
   if (!names.test(name) || type !== (isFolder ? 'Directory' : 'File') || (isFolder && sizeBytes > 0))
-    throw refused('its archive has something that belongs to no image')
+    throw refused('its archive contains an entry that is not part of an image')
   return { name, at: at + tarBlockBytes, sizeBytes }
 }
 

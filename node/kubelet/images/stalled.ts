@@ -39,7 +39,7 @@ export async function unlessStalled<T>(
           {
             call: 'PullImage',
             notFound: false,
-            reason: `nothing of the image has arrived for ${pullSilentMs / 60_000} minutes`,
+            reason: `the pull has made no progress for ${pullSilentMs / 60_000} minutes`,
           },
           error,
         )

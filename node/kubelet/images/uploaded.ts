@@ -96,7 +96,7 @@ export class UploadedImages {
     // A guest has the right to this image, and to no layer of another.
     if (!image.layers.some(({ digest }) => digest === layer)) return undefined
     if (this.#layersLeaving >= layersAtOnce)
-      throw kubeletRefused.make({ httpStatus: 429, reason: `${layersAtOnce} layers are being sent from here` })
+      throw kubeletRefused.make({ httpStatus: 429, reason: `this node is already sending ${layersAtOnce} layers` })
     this.#layersLeaving++
     return this.#deps.archives.blob(layer).once('close', () => this.#layersLeaving--)
   }
@@ -169,7 +169,7 @@ export class UploadedImages {
   async #take(name: string, from: string | undefined): Promise<void> {
     if (await this.#renew(name)) return
     const { imageSources: sources } = this.#deps
-    let reason = 'no live peer has it'
+    let reason = 'no live node has it'
     if (sources === undefined) throw peerImageRefused.make({ image: name, reason })
     for (const peer of from === undefined ? sources.candidates(name) : [from]) {
       let isOffered = false
@@ -223,7 +223,8 @@ export class UploadedImages {
 
 /** Throws unless they are those that the name's digest stands for. */
 async function readDocuments(name: string, source: Readable): Promise<DescribedImage> {
-  const wrong = (): Error => peerImageRefused.make({ image: name, reason: 'what it sends describes another image' })
+  const wrong = (): Error =>
+    peerImageRefused.make({ image: name, reason: 'the received metadata describes another image' })
   // In a JSON text a character takes up to six bytes.
   const texts = await json(upTo(6 * imageDocumentsChars, wrong)(source))
   if (!Array.isArray(texts)) throw wrong()

@@ -209,7 +209,7 @@ export class PluginWatcher implements Startable {
     if (handler === undefined)
       throw pluginRefused.make({
         plugin: plugin.name,
-        reason: `this kubelet serves no plugins of the type "${plugin.type}"`,
+        reason: `this kubelet does not support plugins of the type "${plugin.type}"`,
       })
     if (before !== undefined && (before.plugin.name !== plugin.name || before.plugin.type !== plugin.type))
       await before.handler.deregister(before.plugin)

@@ -36,7 +36,7 @@ function openKubelet(node: string, at: KubeletEndpoint, options: CallOptions): P
       resolve,
     )
     outgoing.setSocketKeepAlive(true, keepAliveMs)
-    outgoing.on('timeout', () => outgoing.destroy(new RangeError(`no answer within ${options.timeoutMs} ms`)))
+    outgoing.on('timeout', () => outgoing.destroy(new RangeError(`no response within ${options.timeoutMs} ms`)))
     outgoing.on('error', (error) => fail(error.message, error))
     if (options.stream === undefined) outgoing.end()
     else {
@@ -89,11 +89,11 @@ function imagePath(image: string, pulled: PulledImageRequest | undefined): strin
 
 /** Writes an archive of an image that was loaded by hand, or `pulled`, on another live peer into `file`; false when none that was asked has it. Throws SHOAL_PEER_IMAGE_REFUSED if it is too large. */
 export const imageFromPeers = (deps: AskingDeps, image: string, file: string, pulled?: PulledImageRequest): Promise<boolean> =>
-  fromPeers(deps, imagePath(image, pulled), file, (peer, reason) => peerImageRefused.make({ image, reason: `${peer} sends ${reason}` }))
+  fromPeers(deps, imagePath(image, pulled), file, (peer, reason) => peerImageRefused.make({ image, reason: `${peer} sent ${reason}` }))
 
 /** The same of a package of Shoal, by its hash. */
 export const packageFromPeers = (deps: AskingDeps, hash: string, file: string): Promise<boolean> =>
-  fromPeers(deps, `/shoal/package?hash=${hash}`, file, (peer, reason) => otherPeerFailed.make({ peer, reason: `it sends ${reason}` }))
+  fromPeers(deps, `/shoal/package?hash=${hash}`, file, (peer, reason) => otherPeerFailed.make({ peer, reason: `it sent ${reason}` }))
 
 /**
  * Writes what another live peer answers at this path into `file`; false when none that was asked has it. They are asked one after another, from a place in the list that chance names, so that many newcomers do not ask the same one.
@@ -111,7 +111,7 @@ async function fromPeers(deps: AskingDeps, path: string, file: string, tooLarge:
       if (response.statusCode !== 200) await bodyOf(name, response)
       response.socket.setTimeout(imageSendTimeoutMs)
       const mostBytes = Math.floor(await (deps.freeBytes ?? freeBytes)(dirname(file)) * receivedDiskShare)
-      await pipeline(response, upTo(mostBytes, () => tooLarge(name, `more than ${Math.round(mostBytes / 1_000_000)} MB, and the disk has no room for that`)), createWriteStream(file))
+      await pipeline(response, upTo(mostBytes, () => tooLarge(name, `more than the ${Math.round(mostBytes / 1_000_000)} MB available on the disk`)), createWriteStream(file))
       return true
     } catch (error) {
       // It does not have it, is older than the question, or died on the way: the next may have it.

@@ -24,10 +24,10 @@ async function partAt(
       notFound: false,
       reason: `failed to mount subPath "${imageSubPath}" of an image volume: ${why}`,
     })
-  if (root === undefined || root === '') throw refused('the runtime does not tell where the image is')
+  if (root === undefined || root === '') throw refused("the runtime does not report the image's location")
   const hostPath = await realpath(join(root, imageSubPath)).catch(ifMissing(undefined))
   if (hostPath === undefined) throw refused('the image has no such path')
-  if (!`${hostPath}/`.startsWith(`${await realpath(root)}/`)) throw refused('it leads out of the image')
+  if (!`${hostPath}/`.startsWith(`${await realpath(root)}/`)) throw refused('it points outside the image')
   return { containerPath, hostPath, readonly: true, propagation }
 }
 

@@ -214,7 +214,7 @@ export class KubeletServer {
         json({ out: await this.#deps.waitEndpointOut(asked.address, endpointOutWaitMs) })
         return
       case 'loadImage':
-        if (request.method !== 'POST') throw kubeletRefused.make({ httpStatus: 405, reason: 'an image archive is sent with POST' })
+        if (request.method !== 'POST') throw kubeletRefused.make({ httpStatus: 405, reason: 'use POST to upload an image archive' })
         await this.#deps.loadImage(request)
         json({ loaded: true })
         return
@@ -233,7 +233,7 @@ export class KubeletServer {
         json(await this.#deps.images.holdings())
         return
       case 'keepImage':
-        if (request.method !== 'POST') throw kubeletRefused.make({ httpStatus: 405, reason: 'a copy of an image is asked for with POST' })
+        if (request.method !== 'POST') throw kubeletRefused.make({ httpStatus: 405, reason: 'use POST to request a copy of an image' })
         await this.#deps.images.take(asked.image, asked.from)
         json({ kept: true })
         return
@@ -254,17 +254,17 @@ export class KubeletServer {
       }
       case 'command':
         // No role gives a user all that the command can do.
-        if (!isMachine(certificateOf(request).subject)) throw kubeletRefused.make({ httpStatus: 403, reason: 'Forbidden (only followers pass commands on)' })
-        if (this.#deps.serveCommand === undefined) throw kubeletRefused.make({ httpStatus: 501, reason: 'this machine does not hold the state' })
+        if (!isMachine(certificateOf(request).subject)) throw kubeletRefused.make({ httpStatus: 403, reason: 'Forbidden (only followers can forward commands)' })
+        if (this.#deps.serveCommand === undefined) throw kubeletRefused.make({ httpStatus: 501, reason: "this node does not store the cluster's state" })
         await this.#deps.serveCommand(asked.target, { request, response })
         return
       case 'volumeCopies':
-        if (this.#deps.serveCopies === undefined) throw kubeletRefused.make({ httpStatus: 501, reason: 'this machine holds no copies' })
+        if (this.#deps.serveCopies === undefined) throw kubeletRefused.make({ httpStatus: 501, reason: 'this node stores no volume copies' })
         await this.#deps.serveCopies({ ...asked, machine: machineOf(certificateOf(request).subject) }, { request, response })
         return
       case 'sendPackage': {
         const file = this.#deps.packageFile?.(asked.hash)
-        if (file === undefined) throw kubeletRefused.make({ httpStatus: 404, reason: 'this package is not here' })
+        if (file === undefined) throw kubeletRefused.make({ httpStatus: 404, reason: 'this node does not have the package' })
         response.writeHead(200, { 'content-type': 'application/octet-stream' })
         await pipeline(createReadStream(file), response)
         return
@@ -282,7 +282,7 @@ export class KubeletServer {
 
   async #sendImagePart({ image, layer }: Extract<KubeletRequest, { readonly kind: 'sendImagePart' }>, response: ServerResponse): Promise<void> {
     const part = await this.#deps.images.partOf(image, layer)
-    if (part === undefined) throw kubeletRefused.make({ httpStatus: 404, reason: `${layer ?? image} is not here` })
+    if (part === undefined) throw kubeletRefused.make({ httpStatus: 404, reason: `this node does not have ${layer ?? image}` })
     if (typeof part === 'string') response.writeHead(200, { 'content-type': 'application/json' }).end(part)
     else await pipeline(part, response.writeHead(200, { 'content-type': 'application/x-tar' }))
   }
@@ -294,7 +294,7 @@ export class KubeletServer {
 
   async #sendHistory(query: URLSearchParams, response: ServerResponse): Promise<void> {
     const { logs } = this.#deps
-    if (logs === undefined) throw kubeletRefused.make({ httpStatus: 404, reason: 'this machine keeps no log history' })
+    if (logs === undefined) throw kubeletRefused.make({ httpStatus: 404, reason: 'this node keeps no log history' })
     const { readHistory } = await import('../logs/history.ts')
     await this.#sendChunks(response, historyContentType, (signal) => readHistory(logs, query, signal))
   }

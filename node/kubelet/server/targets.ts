@@ -60,7 +60,7 @@ export class Targets {
         case 'exec': return await this.#deps.runtime.execUrl(await this.#runningContainer(asked.namespace, asked.pod, asked.container), asked.command, asked.streams)
         case 'attach': return await this.#deps.runtime.attachUrl(await this.#runningContainer(asked.namespace, asked.pod, asked.container), asked.streams)
         case 'portForward': return await this.#deps.runtime.portForwardUrl(await this.#sandbox(asked.namespace, asked.pod), asked.ports)
-        default: throw kubeletRefused.make({ httpStatus: 400, reason: 'this path is no stream' })
+        default: throw kubeletRefused.make({ httpStatus: 400, reason: 'this path is not a streaming endpoint' })
       }
     } catch (error) {
       if (runtimeError.is(error)) throw kubeletRefused.make({ httpStatus: 500, reason: error.details.reason }, error)
@@ -104,7 +104,7 @@ export class Targets {
   async #sandbox(namespace: string, podName: string): Promise<string> {
     const sandboxes = await this.#deps.runtime.listSandboxes(identityOf(this.#pod(namespace, podName)).uid)
     const ready = sandboxes.find((each) => each.ready)
-    if (ready === undefined) throw kubeletRefused.make({ httpStatus: 500, reason: `the sandbox of pod "${podName}" does not run` })
+    if (ready === undefined) throw kubeletRefused.make({ httpStatus: 500, reason: `the sandbox of pod "${podName}" is not running` })
     return ready.id
   }
 

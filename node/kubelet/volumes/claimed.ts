@@ -35,7 +35,7 @@ export function claimedVolume(pod: Pod, volume: Volume, objects: ClaimObjects, n
   const found = objects.volume(name)
   if (found === undefined) throw refuse(`failed to fetch PV ${name} from API server`)
   if (found.spec?.claimRef?.uid !== claim.metadata.uid) throw refuse(`unexpected claimRef of PV ${name}: it belongs to another claim`)
-  if (node !== undefined && !reaches(found, node)) throw refuse(`the volume ${name} cannot be reached from this peer: its node affinity names others`)
+  if (node !== undefined && !reaches(found, node)) throw refuse(`the volume ${name} cannot be reached from this node: its node affinity does not match`)
   const mode = found.spec?.volumeMode ?? 'Filesystem'
   const wrong = misplaced(pod, volume, mode)
   if (wrong !== undefined) throw refuse(`volume ${volume.name} has volumeMode ${mode}, but is specified in ${wrong}`)

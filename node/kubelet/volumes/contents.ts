@@ -88,7 +88,7 @@ export class VolumeContents {
     if ((await this.#find(name)) === undefined)
       throw kubeletRefused.make({
         httpStatus: 404,
-        reason: `there is no volume ${name} on this machine: no Pod has used it yet, or its disk is not mounted`,
+        reason: `there is no volume ${name} on this node: no Pod has used it yet, or its disk is not mounted`,
       })
     const content = new PassThrough()
     const unwanted = new AbortController()
@@ -116,7 +116,7 @@ export class VolumeContents {
         await removeVolumeFolder(next)
         await makeVolumeFolder(next)
         await unpack(archive, next).catch((error: unknown) => {
-          throw refuse(`the archive cannot be unpacked, and the volume is as it was: ${messageOf(error)}`, 400)
+          throw refuse(`the archive cannot be unpacked, so the volume was not changed: ${messageOf(error)}`, 400)
         })
         await this.#swap(name, next)
       } finally {
@@ -140,7 +140,7 @@ export class VolumeContents {
   }
 
   async #whileClosed<T>(name: string, change: () => Promise<T>): Promise<T> {
-    if (this.#replacing.has(name)) throw refuse(`the volume ${name} is being restored already`)
+    if (this.#replacing.has(name)) throw refuse(`the volume ${name} is already being restored`)
     this.#checkUnused(name)
     this.#replacing.add(name)
     try {
@@ -180,7 +180,7 @@ export class VolumeContents {
 
   #folder(name: string): string {
     if (!nameRule.test(name))
-      throw kubeletRefused.make({ httpStatus: 400, reason: `${name} is not the name of a volume` })
+      throw kubeletRefused.make({ httpStatus: 400, reason: `${name} is not a valid volume name` })
     return join(this.#deps.volumesDirectory, name)
   }
 

@@ -29,7 +29,7 @@ export async function ensureFileSystem(
   const refuse = (reason: string): Error => volumeFailed.make({ volume, reason: `${device}: ${reason}` })
   const run = (file: string, ...args: readonly string[]): ReturnType<typeof runCommand> =>
     runCommand(file, args, { signal })
-  if (!isFileSystemName(type)) throw refuse(`${JSON.stringify(type)} is not a file system, as ext4 or xfs are`)
+  if (!isFileSystemName(type)) throw refuse(`${JSON.stringify(type)} is not a file system type, such as ext4 or xfs`)
   const read = await run('dd', `if=${device}`, 'of=/dev/null', 'bs=64K', 'count=16')
   if (read.status !== 0) throw refuse(`it cannot be read: ${read.stderr.split('\n')[0] ?? ''}`)
   const found = await run('blkid', '-p', '-u', 'filesystem,raid,crypto', '-o', 'export', device)
@@ -37,23 +37,21 @@ export async function ensureFileSystem(
     const present = /^TYPE=(.*)$/m.exec(found.stdout)?.[1]
     if (present !== type)
       throw refuse(
-        `it has ${present ?? 'partitions'} on it, and the volume asks for ${type}: nothing is formatted that is not empty`,
+        `it contains ${present ?? 'partitions'}, but the volume requests ${type}; only empty devices are formatted`,
       )
     // What a journal can mend the kernel mends when it mounts. A check would take ten seconds of everybody's time.
     const state = /^Filesystem state: *(.*)$/m.exec((await run('dumpe2fs', '-h', device)).stdout)?.[1] ?? 'clean'
     if (isReadOnly || state === 'clean') return
     const checked = await run('fsck', '-a', device)
     if ((checked.status & uncorrected) !== 0)
-      throw refuse(
-        `its file system has errors that need a person (fsck ${device}): ${checked.stdout.trim().slice(-300)}`,
-      )
+      throw refuse(`its file system needs manual repair (fsck ${device}): ${checked.stdout.trim().slice(-300)}`)
     return
   }
   // Any other signature counts as data too: a partition table, swap, bcache or a Ceph OSD.
   const anything = await run('blkid', '-p', '-s', 'TYPE', '-s', 'PTTYPE', '-o', 'value', device)
   const wasProbed = anything.status === 0 || anything.status === nothingFound
   if (found.status !== nothingFound || !wasProbed || anything.stdout.trim() !== '')
-    throw refuse('it is not empty, and has no file system that is known')
+    throw refuse('it is not empty, and has no known file system')
   if (isReadOnly) throw refuse('it is empty, and the volume is read-only')
   // No machine can mount what another one has, and one that was cut off writes no more when it returns (multiple mount
   // protection). For that each mount takes some ten seconds.
@@ -62,6 +60,6 @@ export async function ensureFileSystem(
   const made = await run(`mkfs.${type}`, ...options, device)
   const debianPackage = type === 'xfs' ? 'xfsprogs' : type === 'btrfs' ? 'btrfs-progs' : 'e2fsprogs'
   if (made.status === unstartedStatus)
-    throw refuse(`this machine has no mkfs.${type}: install it there (apt install ${debianPackage})`)
+    throw refuse(`this node has no mkfs.${type}: install it there (apt install ${debianPackage})`)
   if (made.status !== 0) throw refuse(`mkfs.${type} failed: ${made.stderr.trim().slice(-300)}`)
 }

@@ -22,8 +22,8 @@ const closing = <T>(file: FileHandle, use: (file: FileHandle) => Promise<T>): Pr
 async function readPinned(pinned: FileHandle, volume: string, path: string): Promise<string> {
   const handle = `/proc/self/fd/${pinned.fd}`
   if (!(await readlink(handle)).startsWith(`${await realpath(volume)}/`))
-    throw unreadable(path, 'it leads out of the volume')
-  if (!(await pinned.stat()).isFile()) throw unreadable(path, 'it is no plain file')
+    throw unreadable(path, 'it points outside the volume')
+  if (!(await pinned.stat()).isFile()) throw unreadable(path, 'it is not a regular file')
   const { buffer, bytesRead } = await closing(await open(handle, 'r'), (file) =>
     file.read(Buffer.alloc(envFileBytes + 1), { position: 0 }),
   )

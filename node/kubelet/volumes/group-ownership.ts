@@ -43,10 +43,7 @@ export class GroupOwnership {
     if (fsGroup === undefined || this.#given.has(key)) return
     const passedOver = await giveToGroup(folder, fsGroup, fsGroupChangePolicy === 'OnRootMismatch').catch(
       (error: unknown) => {
-        throw volumeFailed.make(
-          { volume, reason: `cannot give it to the group ${fsGroup}: ${messageOf(error)}` },
-          error,
-        )
+        throw volumeFailed.make({ volume, reason: `cannot change its group to ${fsGroup}: ${messageOf(error)}` }, error)
       },
     )
     this.#given.add(key)
@@ -81,7 +78,7 @@ export async function giveToGroup(
   throw pathFailed.make({
     path: folder,
     reason: isSilent
-      ? `nothing in it has answered for ${patienceMs / 1000} s, as if the server behind it were gone`
-      : stderr.trim() || `the program that does it ended with status ${status}`,
+      ? `no response for ${patienceMs / 1000} s; its file server may be down`
+      : stderr.trim() || `the command exited with status ${status}`,
   })
 }

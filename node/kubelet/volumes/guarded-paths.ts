@@ -24,7 +24,7 @@ async function ask(
     path,
     reason:
       status === killedStatus
-        ? `it does not answer within ${timeoutMs / 1000} s, as if the server behind it were gone`
+        ? `no response within ${timeoutMs / 1000} s; its file server may be down`
         : words.slice(words.lastIndexOf(': ') + 2),
   })
 }

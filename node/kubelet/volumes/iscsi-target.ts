@@ -71,8 +71,11 @@ async function iscsi(
   if (status === 0 || expected.includes(status)) return
   const reason =
     status === 127
-      ? 'this machine has no iscsiadm: install it there (apt install open-iscsi)'
-      : (stderr.trim() || stdout.trim() || `no answer within ${mountTimeoutMs / 1000} s`).replaceAll(/\s*\n\s*/g, '; ')
+      ? 'this node has no iscsiadm: install it there (apt install open-iscsi)'
+      : (stderr.trim() || stdout.trim() || `no response within ${mountTimeoutMs / 1000} s`).replaceAll(
+          /\s*\n\s*/g,
+          '; ',
+        )
   throw volumeFailed.make({ volume, reason: `iscsi: ${reason}` })
 }
 

@@ -64,12 +64,12 @@ function checkDisk(volume: string, { iqn, portals, iface }: IscsiDisk, type: str
   if (wrong !== undefined)
     throw volumeFailed.make({
       volume,
-      reason: `iscsi: ${JSON.stringify(wrong)} is not the name of a target, a portal or an interface`,
+      reason: `iscsi: ${JSON.stringify(wrong)} is not a valid target, portal or interface name`,
     })
   if (!isFileSystemName(type))
     throw volumeFailed.make({
       volume,
-      reason: `iscsi: the fsType ${JSON.stringify(type)} is not the name of a file system, as ext4 or xfs are`,
+      reason: `iscsi: the fsType ${JSON.stringify(type)} is not a file system type, such as ext4 or xfs`,
     })
 }
 
@@ -181,7 +181,7 @@ class Iscsi implements VolumeKind {
     }
     throw volumeFailed.make({
       volume,
-      reason: `iscsi: the target ${disk.iqn} shows no disk with the number (lun) ${disk.lun}`,
+      reason: `iscsi: the target ${disk.iqn} has no LUN ${disk.lun}`,
     })
   }
 

@@ -37,7 +37,7 @@ export function localPathKind({ folders, contents, recorder, node, copyWithData 
           volume: volume.name,
           reason: `its content is still being copied from ${own.metadata.annotations?.[copyOf]}`,
         })
-      const failed = failedTo(volume.name, 'make its folder')
+      const failed = failedTo(volume.name, 'create its folder')
       const refusal =
         whyClosedTo(pod, own) ??
         (await whyLost(own, folders.volumesDirectory, node?.(), copyWithData).catch(failed)) ??
@@ -77,9 +77,9 @@ async function whyLost(
   const mount = 'If its disk is not mounted, mount it'
   const copy = copyWithData(volume)
   if (copy !== undefined)
-    return `${gone}. To go on from the copy of ${copy.at}: shoal volume recover ${claim}. ${mount} instead`
+    return `${gone}. To recover from the copy of ${copy.at}: shoal volume recover ${claim}. ${mount} instead`
   if (!(await isFolderLost(directory, name, node))) return undefined
-  return `${gone}. ${mount}. If the data is lost, begin empty: run \`shoal volume abandon ${claim} --force\`, then delete this Pod`
+  return `${gone}. ${mount}. If the data is lost, start with an empty volume: run \`shoal volume abandon ${claim} --force\`, then delete this Pod`
 }
 
 /** Every user may write into a new folder, as into an emptyDir; later its owners decide. */

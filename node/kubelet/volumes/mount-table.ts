@@ -59,7 +59,7 @@ export async function unmountAll(folder: string): Promise<void> {
 /** Removes a folder in which nothing is mounted; otherwise rejects with folderInUse and removes nothing. */
 export async function removeUnmounted(folder: string): Promise<void> {
   const [mount] = await mountsIn(folder)
-  if (mount !== undefined) throw folderInUse.make({ folder, mount, reason: "it is none of the kubelet's own mounts" })
+  if (mount !== undefined) throw folderInUse.make({ folder, mount, reason: 'the kubelet did not mount it' })
   // rm does not follow links; so it stays on our own ground.
   await rm(folder, { recursive: true, force: true }).catch(async (error: unknown) => {
     // A Pod can make paths that are longer than the kernel takes; only the program goes down step by step.

@@ -50,9 +50,9 @@ export async function mountFor(
       )
     ).every((found) => found === undefined)
   const reason = isWithoutHelper
-    ? `this machine has no ${helper.program}: install it there (apt install ${helper.debianPackage})`
+    ? `this node has no ${helper.program}: install it there (apt install ${helper.debianPackage})`
     : status === killedStatus
-      ? `no answer within ${mountTimeoutMs / 1000} s`
+      ? `no response within ${mountTimeoutMs / 1000} s`
       : stderr.trim().replaceAll(/\s*\n\s*/g, '; ')
   throw volumeFailed.make({ volume, reason: `cannot mount ${source}: ${reason}` })
 }

@@ -59,7 +59,7 @@ export async function withoutPeerData(
   if (mounts === undefined)
     throw volumeFailed.make({
       volume,
-      reason: `${source} belongs to the machine's peer, with its keys and its state: only privileged containers may mount it`,
+      reason: `${source} holds the node's keys and state: only privileged containers may mount it`,
     })
   if (mounts.length > 1)
     for (const name of shown) await mkdir(join(data.coverDirectory, name), { recursive: true, mode: 0o755 })

@@ -42,10 +42,10 @@ export async function mountSubPath(root: string, path: string, target: string, {
   const refuse = (reason: string, cause?: unknown): Error =>
     containerConfigFailed.make({ reason: `failed to prepare subPath for volumeMount "${mount}" of container "${container}": ${reason}` }, cause)
   const parts = path.split('/').filter((each) => each !== '' && each !== '.')
-  if (parts.includes('..') || path.startsWith('/')) throw refuse(`"${path}" leads out of the volume`)
+  if (parts.includes('..') || path.startsWith('/')) throw refuse(`"${path}" points outside the volume`)
   // A leftover of an earlier attempt may still be mounted there.
   await unmountAll(target).catch((error: unknown) => { throw folderInUse.is(error) ? refuse(error.message, error) : error })
   const { status, stderr } = await runCommand('sh', ['-c', script, 'sh', root, target, ...parts], { timeoutMs })
-  if (status !== 0) throw refuse(`cannot mount "${path}": ${stderr.trim() || `no answer within ${timeoutMs / 1000} s`}`)
+  if (status !== 0) throw refuse(`cannot mount "${path}": ${stderr.trim() || `no response within ${timeoutMs / 1000} s`}`)
   return target
 }

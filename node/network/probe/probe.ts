@@ -51,7 +51,7 @@ function takeAddress({ podCidr, ipamDirectory, avoided }: ProbeOptions): string 
 
 async function ask(child: Dialogue, line: string): Promise<string> {
   const { kind, text } = await child.ask(line, commandTimeoutMs)
-  if (kind !== 'answer') throw probeFailed.make({ reason: text.trim() || 'its process ended' })
+  if (kind !== 'answer') throw probeFailed.make({ reason: text.trim() || 'its process exited' })
   return text
 }
 

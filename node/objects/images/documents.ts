@@ -51,8 +51,8 @@ const refused = (reason: string): Error => badImage.make({ reason })
 export function describeImage(texts: readonly string[], measure: Measure): DescribedImage {
   const [indexText = ''] = texts
   const chars = texts.reduce((sum, text) => sum + text.length, 0)
-  if (chars > imageDocumentsChars) throw refused(`its description has more than ${imageDocumentsChars} characters`)
-  if (texts.length > 1 + 2 * imageVariants) throw refused(`it is for more than ${imageVariants} processors`)
+  if (chars > imageDocumentsChars) throw refused(`its metadata has more than ${imageDocumentsChars} characters`)
+  if (texts.length > 1 + 2 * imageVariants) throw refused(`it is for more than ${imageVariants} architectures`)
   const given = new Map(texts.map((text) => [measure(text).digest, text]))
   const index = { mediaType: mediaTypes.index, ...measure(indexText) }
   const documents = new Map<string, string>()
@@ -84,11 +84,11 @@ function variantOf(entry: JsonObject, read: (descriptor: Descriptor) => JsonObje
   // has.
   const unpacked = stringsIn(settings, 'rootfs', 'diff_ids')
   if (unpacked.join() !== layers.map(({ digest }) => digest).join())
-    throw refused('its configuration names other layers than its manifest')
+    throw refused('its configuration and manifest list different layers')
   const architecture = stringIn(settings, 'architecture')
   if (stringIn(settings, 'os') !== 'linux') throw refused('it is not for Linux')
   if (architecture !== stringIn(entry, 'platform', 'architecture'))
-    throw refused('its configuration names another processor than its index')
+    throw refused('its configuration and index specify different architectures')
   return { architecture, manifest, config, layers }
 }
 
@@ -108,5 +108,5 @@ function parse(text: string): JsonObject {
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error
   }
-  throw refused('one of its documents is no JSON object')
+  throw refused('one of its documents is not a JSON object')
 }

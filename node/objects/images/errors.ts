@@ -4,6 +4,6 @@ import { defineError } from '../../base/errors.ts'
 /** Index, manifests and configurations do not make an image that the cluster takes. */
 export const badImage = defineError<{ readonly reason: string }>({
   code: 'SHOAL_BAD_IMAGE',
-  message: ({ reason }) => `the cluster cannot keep this image: ${reason}`,
-  remedy: 'See the reason; docs/images.md has the limits. An image beyond them can be pulled from a registry.',
+  message: ({ reason }) => `the cluster cannot store this image: ${reason}`,
+  remedy: 'See docs/images.md for the limits. If the image exceeds them, pull it from a registry.',
 })

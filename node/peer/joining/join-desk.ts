@@ -90,7 +90,7 @@ export class JoinDesk {
     const authority = this.#deps.keys.authorityCertificate()
     const role = this.#member(this.#self)?.role
     // It may have been a full peer when the invitation was made.
-    if (role === 'guest') return other('the peer that was asked is a guest, which lets nobody in')
+    if (role === 'guest') return other('the contacted node is a guest, which cannot admit nodes')
     if (authority === undefined) return notYet
     const nonce = randomBytes(16).toString('hex')
     this.#sessions.set(number, { remote, knock, nonce, startedMs: this.#deps.clock.bootMs() })
@@ -110,11 +110,11 @@ export class JoinDesk {
     if (invitation === undefined) return { kind: 'refusal', code: 'unknown', detail: session.knock.invitation }
     const key = invitationPublic(invitation.publicKey)
     const proof = proofOf(session, application, authority)
-    if (key === undefined || !isSignedBy(key, this.#cluster.cluster, this.#self, { ...application, peer: session.remote }, proof)) return other('the invitation does not prove itself')
+    if (key === undefined || !isSignedBy(key, this.#cluster.cluster, this.#self, { ...application, peer: session.remote }, proof)) return other('the invitation could not be verified')
     try {
       checkNodeName(application.name)
     } catch {
-      return other(`${JSON.stringify(application.name)} cannot name a peer`)
+      return other(`${JSON.stringify(application.name)} is not a valid node name`)
     }
     // Its certificate is for its own name, and with one of these it could be taken for the API.
     if (invitation.role !== 'peer' && isApiName(application.name)) {
@@ -130,13 +130,13 @@ export class JoinDesk {
   async #applyAnew(session: Session, application: Application, instead: PeerId, authority: string): Promise<Welcome | Refusal> {
     const key = peerPublicKey(instead)
     const proof = proofOf(session, application, authority)
-    if (key === undefined || !isSignedBy(key, this.#cluster.cluster, this.#self, { ...application, peer: session.remote }, proof)) return other('the old key does not prove itself')
+    if (key === undefined || !isSignedBy(key, this.#cluster.cluster, this.#self, { ...application, peer: session.remote }, proof)) return other('the old key could not be verified')
     // Whoever shows the key of a peer that lives is a copy of it, and has lost nothing that this one needs.
     const former = this.#member(instead)
     if (former !== undefined && this.#member(session.remote) === undefined && await this.#deps.answers(instead)) {
       const kept = hostsOf(outerAddresses(former)).join(', ')
       this.#deps.logger.warn('a machine shows the key of a peer that lives, and says that its log is lost; it is refused', { name: application.name, addresses: hostsOf(application.addresses), kept })
-      return other(`another machine, at ${kept}, lives with the key of this peer; stop it first if this one shall take its place`)
+      return other(`another machine, at ${kept}, is using this node's key; to replace that machine, stop it first`)
     }
     const refusal = await this.#replace(session.remote, application, instead)
     if (refusal !== undefined) return refusal
@@ -183,7 +183,7 @@ export class JoinDesk {
     return this.#commit(peer, application, transaction, [
       { kind: 'refusal', code: 'unknown', detail: invitation.id },
       { kind: 'refusal', code: 'nameTaken', detail: name },
-      { kind: 'refusal', code: 'other', detail: 'this peer is a member already, under another name' },
+      { kind: 'refusal', code: 'other', detail: 'this node is already a member under another name' },
       { kind: 'refusal', code: 'removed', detail: peer },
       { kind: 'refusal', code: 'usedUp', detail: String(invitation.uses) },
     ], () => this.#agree(peer, application, invitation, nowMs))
@@ -281,4 +281,4 @@ const proofOf = ({ knock, nonce }: Session, { instead, signature }: Application,
 
 const other = (detail: string): Refusal => ({ kind: 'refusal', code: 'other', detail })
 
-const notYet: Refusal = { kind: 'refusal', code: 'busy', detail: 'this peer has not caught up with the cluster yet; try again in a moment', afterMs: joinAgainMs }
+const notYet: Refusal = { kind: 'refusal', code: 'busy', detail: 'this node has not caught up with the cluster yet; try again in a moment', afterMs: joinAgainMs }

@@ -124,14 +124,14 @@ export async function askPeer(
   } catch (error) {
     // The kernel answers also for a peer that has no time to speak, as when many start on one machine.
     if (await listens(address))
-      throw new NotNow(`${address} accepts connections, but does not answer as a peer`, joinAgainMs)
+      throw new NotNow(`${address} accepts connections, but does not respond as a Shoal node`, joinAgainMs)
     throw new Unreachable(address, { cause: error })
   }
   try {
     return await talk(conversation, { address, member, pass, applicant, options, clock })
   } catch (error) {
     // Versions before this one end the talk at once when they have no place.
-    if (error instanceof ConversationEnded) throw new NotNow(`${address} ended the talk`, joinAgainMs)
+    if (error instanceof ConversationEnded) throw new NotNow(`${address} closed the connection`, joinAgainMs)
     throw error
   } finally {
     await conversation.close()

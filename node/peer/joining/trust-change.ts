@@ -38,7 +38,7 @@ export async function changeTrust(deps: TrustDeps, name: string, trusted: boolea
       record.role === 'peer' ? 'peer' : placeOfTrusted(deps.store, deps.holders ?? defaultHolders).role,
     )
   if (isApiName(name))
-    throw trustFixed.make({ name, why: 'its name is one of the API, for which no guest may be taken' })
+    throw trustFixed.make({ name, why: "its name is one of the API's host names, which a guest cannot use" })
   otherFullPeer(deps, name)
   if (isUntrustedGuest(record)) return
   await giveVoteUp(deps, name)

@@ -72,17 +72,17 @@ export function revealing(store: StateReader, dataKey: DataKey, earlier: DataKey
 const touchesSecrets = (prefix: string): boolean => prefix.startsWith(secretsPrefix) || secretsPrefix.startsWith(prefix)
 
 function encrypt(key: string, value: Uint8Array, dataKey: Buffer | undefined): Uint8Array {
-  if (dataKey === undefined) throw secretUnreadable.make({ key, why: 'this peer has no data key yet' })
+  if (dataKey === undefined) throw secretUnreadable.make({ key, why: 'this node has no data key yet' })
   const nonce = randomBytes(nonceBytes)
   const cipher = createCipheriv('aes-256-gcm', secretKeyOf(dataKey), nonce).setAAD(Buffer.from(key))
   return Buffer.concat([Uint8Array.of(format), nonce, cipher.update(value), cipher.final(), cipher.getAuthTag()])
 }
 
 function decrypt(key: string, value: Uint8Array, dataKey: Buffer | undefined, earlier: Buffer | undefined): Uint8Array {
-  if (dataKey === undefined) throw secretUnreadable.make({ key, why: 'this peer has no data key yet' })
-  if (!isSealed(value)) throw secretUnreadable.make({ key, why: 'it is not encrypted as this version does it' })
+  if (dataKey === undefined) throw secretUnreadable.make({ key, why: 'this node has no data key yet' })
+  if (!isSealed(value)) throw secretUnreadable.make({ key, why: 'its encryption format is not supported by this version' })
   const plain = open(key, value, dataKey) ?? (earlier === undefined ? undefined : open(key, value, earlier))
-  if (plain === undefined) throw secretUnreadable.make({ key, why: 'it does not open under the data key' })
+  if (plain === undefined) throw secretUnreadable.make({ key, why: 'it does not match the data key' })
   return plain
 }
 

@@ -34,13 +34,13 @@ export interface RecoveryDeps {
 export async function recoverAlone(deps: RecoveryDeps, directory: DataDirectory, chance: number): Promise<Lineage> {
   const { clock, metrics } = deps
   const { file, key } = directory.read()
-  if (file.role !== 'peer') throw recoveryImpossible.make({ why: `it is a ${file.role} and holds no state` })
+  if (file.role !== 'peer') throw recoveryImpossible.make({ why: `it is a ${file.role} and stores no state` })
   const mark = await stateMark(deps)
   const log = await openLog({ clock, metrics }, { directory: directory.log, expected: false })
   await log.close()
   const point = startingPoint(log.recovered, mark)
-  if (point.stateMissing) throw recoveryImpossible.make({ why: 'its state was being fetched and is not whole' })
-  if (point.snapshot.index === 0 && point.entries.length === 0) throw recoveryImpossible.make({ why: 'it holds nothing of the cluster' })
+  if (point.stateMissing) throw recoveryImpossible.make({ why: 'its copy of the state is incomplete' })
+  if (point.snapshot.index === 0 && point.entries.length === 0) throw recoveryImpossible.make({ why: 'it has no cluster data' })
   const nowMs = Math.max(clock.wallMs(), point.entries.at(-1)?.timeMs ?? 0)
   const lineage = prove(file.cluster, recovered(file, nowMs, chance), key, deps.authorityKey)
   const proposal = { peer: key.peerId, counter: new ProposalCounter(directory.counter, file.ran > 0 ? afterLoss(nowMs) : 1).next() }

@@ -131,21 +131,21 @@ export class Survivors {
     const sights = (await this.look()).flatMap(({ sight }) => (sight === undefined ? [] : [sight]))
     const plan = planRecovery(this.sight(), sights, this.#deps.peers())
     if (plan.kind === 'notNeeded') throw recoveryNotNeeded.make({ reachable: plan.reachable.map((peer) => this.#nameOf(peer)) })
-    if (plan.kind === 'impossible') throw recoveryImpossible.make({ why: 'the survivors are witnesses or guests, which hold no state' })
+    if (plan.kind === 'impossible') throw recoveryImpossible.make({ why: 'the surviving nodes are witnesses or guests, which store no state' })
     return plan
   }
 
   /** Has the chosen survivor recover: this peer, or another one that must agree. Throws SHOAL_RECOVERY_*. */
   async recover(incarnation: number): Promise<Sight> {
     const { chosen } = await this.plan()
-    if (chosen.lineage.incarnation !== incarnation) throw recoveryImpossible.make({ why: 'the cluster has a newer incarnation by now' })
+    if (chosen.lineage.incarnation !== incarnation) throw recoveryImpossible.make({ why: 'the cluster has already been recovered' })
     if (chosen.peer === this.#deps.identity().key.peerId) {
       this.#deps.recover()
       return chosen
     }
     const reply = await this.#ask(chosen.peer, { kind: 'recover', incarnation })
     const refusal = 'why' in reply ? reply.why : Buffer.from(reply.frame).toString()
-    if (refusal !== '') throw recoveryImpossible.make({ why: `${chosen.name} holds more, and did not do it: ${refusal}` })
+    if (refusal !== '') throw recoveryImpossible.make({ why: `${chosen.name} has newer data, but did not recover: ${refusal}` })
     return chosen
   }
 

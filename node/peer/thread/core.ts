@@ -162,7 +162,7 @@ export class Core {
     if ([...this.#system.peers, ...this.#options.known].some((record) => record.peer !== self)) return log
     await log.close()
     const lacking = log.fetchFrom === undefined ? undefined : `the state ends before entry ${log.fetchFrom}, where the log begins`
-    throw onlyLogDamaged.make({ directory: this.#options.logDirectory, found: log.damage ?? lacking ?? 'the log that led to the state is gone' })
+    throw onlyLogDamaged.make({ directory: this.#options.logDirectory, found: log.damage ?? lacking ?? 'the log for the stored state is missing' })
   }
 
   async #build(): Promise<void> {
@@ -226,7 +226,7 @@ export class Core {
     if (this.#holders !== undefined) this.#link.send({ kind: 'status', status: driver.status() })
     this.#link.send({
       kind: 'started', addresses: this.#ownAddresses(host), foundMs: log.recovered.entries.at(-1)?.timeMs ?? 0,
-      problem: log.recovered.mayVote ? undefined : log.damage ?? 'the log that led to the state is gone',
+      problem: log.recovered.mayVote ? undefined : log.damage ?? 'the log for the stored state is missing',
     })
     driver.tick()
   }

@@ -37,7 +37,8 @@ function tryLock(path: string): boolean {
 /** Waits for the lock until the signal aborts, and holds it while `work` runs. Throws SHOAL_FILE_LOCK_FAILED. */
 export async function withLinkLock<T>(path: string, signal: AbortSignal, work: () => Promise<T>): Promise<T> {
   while (!tryLock(path)) {
-    if (signal.aborted) throw fileLockFailed.make({ path, reason: 'another command holds it; if none runs, delete it' })
+    if (signal.aborted)
+      throw fileLockFailed.make({ path, reason: 'another command holds it; if none is running, delete it' })
     await sleep(retryMs)
   }
   try {

@@ -49,7 +49,7 @@ export async function beginSignIn(
 ): Promise<{ readonly url: string; readonly attempt: Attempt }> {
   const url = URL.parse(client.metadata.authorizationEndpoint)
   if (url?.protocol !== 'https:')
-    throw providerFailed.make({ url: client.address.url, why: 'it names no page at which people sign in' })
+    throw providerFailed.make({ url: client.address.url, why: 'it has no authorization endpoint' })
   const attempt = {
     state: oauth.generateRandomState(),
     nonce: oauth.generateRandomNonce(),
@@ -87,7 +87,7 @@ function partiesOf({
     { method, headers, body }: oauth.CustomFetchOptions<'POST', URLSearchParams>,
   ): Promise<Response> => {
     const { status, contentType, text } = await askProvider(url, address.ca, { method, headers, body: body.toString() })
-    if (status >= 500) throw providerFailed.make({ url, why: `it answers with status ${status}` })
+    if (status >= 500) throw providerFailed.make({ url, why: `it returned status ${status}` })
     return new Response(text, { status, headers: { 'content-type': contentType } })
   }
   return [server, { client_id: clientId }, { [oauth.customFetch]: send }]
@@ -110,7 +110,7 @@ async function authenticated(
 function tokensOf(answer: oauth.TokenEndpointResponse): ProviderTokens {
   const claims = oauth.getValidatedIdTokenClaims(answer)
   if (answer.id_token === undefined || claims === undefined)
-    throw signInRefused.make({ why: 'its answer has no ID token' })
+    throw signInRefused.make({ why: 'its response has no ID token' })
   return { idToken: answer.id_token, expiresMs: claims.exp * 1000, refreshToken: answer.refresh_token }
 }
 

@@ -5,12 +5,12 @@ export const providerFailed = defineError<{ readonly url: string; readonly why: 
   code: 'SHOAL_OIDC_PROVIDER_FAILED',
   message: ({ url, why }) => `the OpenID provider cannot be used at ${url}: ${why}`,
   remedy:
-    'Check that this machine reaches it, and that its address and certificate authority are right (`shoal oidc status`).',
+    'Check that the provider is reachable from this machine, and that its URL and certificate authority are correct (`shoal oidc status`).',
 })
 
 export const signInRefused = defineError<{ readonly why: string }>({
   code: 'SHOAL_OIDC_SIGN_IN_REFUSED',
   message: ({ why }) => `the sign-in at the OpenID provider failed: ${why}`,
   remedy:
-    'Try again. The client at the provider must know the redirect addresses that `shoal oidc status` names. If it has a secret, an administrator runs `shoal oidc setup --client-secret-file FILE` and hands out a new kubeconfig.',
+    "Try again. The provider's client must allow the redirect URLs from `shoal oidc status`. If it has a secret, ask an administrator to run `shoal oidc setup --client-secret-file FILE` and send you a new kubeconfig.",
 })

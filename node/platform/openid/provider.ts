@@ -55,7 +55,7 @@ async function readAnswer(answer: IncomingMessage): Promise<ProviderAnswer> {
   for await (const chunk of arriving) {
     chunks.push(chunk)
     sizeBytes += chunk.length
-    if (sizeBytes > answerMostBytes) throw new RangeError(`its answer is longer than ${answerMostBytes} bytes`)
+    if (sizeBytes > answerMostBytes) throw new RangeError(`its response is longer than ${answerMostBytes} bytes`)
   }
   const { location, 'content-type': contentType = '' } = answer.headers
   return { status: answer.statusCode ?? 0, contentType, location, text: Buffer.concat(chunks).toString() }
@@ -65,7 +65,7 @@ async function readAnswer(answer: IncomingMessage): Promise<ProviderAnswer> {
 function wordsOf(error: unknown): string {
   const isUntrusted = /^UNABLE_TO_(VERIFY_LEAF|GET_ISSUER)|SELF_SIGNED/.test(failureCode(error) ?? '')
   return isUntrusted
-    ? 'its certificate is of an authority that is not trusted here. --ca, or certificateAuthority in the file, names one'
+    ? 'its certificate authority is not trusted. Specify it with --ca, or with certificateAuthority in the file'
     : messageOf(error)
 }
 
@@ -82,7 +82,7 @@ export async function askProvider(
     return await readAnswer(await askOutside(new URL(url), { method, headers, body, ca, signal }))
   } catch (error) {
     throw providerFailed.make(
-      { url, why: signal.aborted ? `no answer within ${providerTimeoutMs / 1000} s` : wordsOf(error) },
+      { url, why: signal.aborted ? `no response within ${providerTimeoutMs / 1000} s` : wordsOf(error) },
       error,
     )
   }
@@ -100,11 +100,11 @@ export async function providerDocument(
   })
   const next = status >= 300 && status < 400 && location !== undefined ? URL.parse(location, url) : null
   if (next !== null && redirectsLeft > 0) return providerDocument(next.href, ca, redirectsLeft - 1)
-  if (status !== 200) throw providerFailed.make({ url, why: `it answers with status ${status}` })
+  if (status !== 200) throw providerFailed.make({ url, why: `it returned status ${status}` })
   try {
     return { ...JSON.parse(text) }
   } catch (error) {
-    throw providerFailed.make({ url, why: 'its answer is no JSON' }, error)
+    throw providerFailed.make({ url, why: 'its response is not valid JSON' }, error)
   }
 }
 
@@ -121,7 +121,7 @@ export async function discoverProvider({ url: issuer, discoveryUrl, ca }: Provid
   if (said['issuer'] !== issuer) {
     throw providerFailed.make({
       url,
-      why: `it calls itself ${JSON.stringify(textOf(said['issuer']))}, and not ${JSON.stringify(issuer)}`,
+      why: `its issuer is ${JSON.stringify(textOf(said['issuer']))}, not ${JSON.stringify(issuer)}`,
     })
   }
   return {

@@ -56,11 +56,11 @@ export function proxyIn(variables: Variables, variable: 'HTTP_PROXY' | 'HTTPS_PR
   const text = valueOf(variables, variable)
   if (text === '') return undefined
   const url = URL.parse(text.includes('://') ? text : `http://${text}`)
-  if (url === null) throw badProxy.make({ variable, why: 'it is no URL' })
+  if (url === null) throw badProxy.make({ variable, why: 'it is not a URL' })
   if (url.protocol !== 'http:' && url.protocol !== 'https:')
     throw badProxy.make({ variable, why: `${url.protocol}// is not supported` })
   const hasMoreThanHost = url.pathname !== '/' || url.search !== '' || url.hash !== ''
-  if (hasMoreThanHost) throw badProxy.make({ variable, why: 'something follows its host and port' })
+  if (hasMoreThanHost) throw badProxy.make({ variable, why: 'it has extra text after the host and port' })
   const hasLonePercent = /%(?![\da-f]{2})/i.test(`${url.username}:${url.password}`)
   if (hasLonePercent) throw badProxy.make({ variable, why: 'a % in its password is not written as %25' })
   return url

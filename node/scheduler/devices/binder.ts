@@ -215,7 +215,7 @@ export class DeviceBinder {
 
   /** Until when the Pod waits at most; undefined if it need not. Throws devicesNotBound. */
   #waitsUntil(pod: Pod, claims: readonly ResourceClaim[]): number | undefined {
-    if (this.#deps.signal.aborted) throw devicesNotBound.make({ reason: 'the scheduler stops' })
+    if (this.#deps.signal.aborted) throw devicesNotBound.make({ reason: 'the scheduler is stopping' })
     const deadlines = claims.flatMap((claim) => {
       const now = this.#claims.cache.get(keyOf(claim))
       if (now === undefined || !isReservedFor(now, pod))

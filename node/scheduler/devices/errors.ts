@@ -5,6 +5,5 @@ import { defineError } from '../../base/errors.ts'
 export const devicesNotBound = defineError<{ readonly reason: string }>({
   code: 'SHOAL_DEVICES_NOT_BOUND',
   message: ({ reason }) => reason,
-  remedy:
-    "See the status of the Pod's ResourceClaims and the log of their driver; the scheduler tries again by itself.",
+  remedy: "Check the Pod's ResourceClaims and their driver's log. The scheduler retries automatically.",
 })

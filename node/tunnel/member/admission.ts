@@ -73,6 +73,6 @@ export async function newNetwork(settings: MemberSettings, given?: GivenNetwork)
 export async function checkJoiner(network: ClusterNetwork, settings: MemberSettings): Promise<void> {
   const [other] = unheeded(settings, network)
   if (other !== undefined)
-    throw badOption.make({ name: other.name, value: other.given, expected: `what the cluster has, ${other.actual}` })
+    throw badOption.make({ name: other.name, value: other.given, expected: `the cluster's value, ${other.actual}` })
   await checkMachine(network, settings, 'join')
 }

@@ -71,13 +71,13 @@ async function offersOf(deps: MovingDeps, records: readonly PeerRecord[]): Promi
   const offers = await Promise.all(
     records.map(async (record) => {
       const offer = await askOffer(deps.asker, record, moveAnswerMs)
-      if (offer === undefined) throw moveRefused.make({ why: `${record.name} does not answer` })
+      if (offer === undefined) throw moveRefused.make({ why: `${record.name} does not respond` })
       if (offer.problem !== undefined) throw moveRefused.make({ why: `on ${record.name}, ${offer.problem}` })
       return { ...offer, networks: offer.networks.map((network) => ({ ...network, device: record.name })) }
     }),
   )
   if (new Set(offers.map(({ key }) => key)).size < offers.length)
-    throw moveRefused.make({ why: 'two machines show the same WireGuard key' })
+    throw moveRefused.make({ why: 'two nodes have the same WireGuard key' })
   return offers
 }
 
@@ -93,7 +93,7 @@ function rangeFor(network: ClusterNetwork, offers: readonly Offer[], wished: str
   }
   const range = wished === '' ? freeTunnelRange(network, networks) : chooseNetwork(given).tunnel
   if (range === undefined)
-    throw moveRefused.make({ why: 'no private range is free on all machines; name one by --tunnel-range' })
+    throw moveRefused.make({ why: 'no private range is free on all nodes; specify one with --tunnel-range' })
   const overlap = overlapsOf({ ...network, tunnel: range }, networks).find(({ name }) => name === 'tunnel')
   if (overlap === undefined) return range
   const free = overlap.suggestion === undefined ? '' : `; ${overlap.suggestion} is free`
@@ -104,14 +104,14 @@ async function plan(deps: MovingDeps, wished: string): Promise<boolean> {
   const { store } = deps
   if (agreedLevel(store) < tunnelLevel || isUpgrading(store))
     throw moveRefused.make({
-      why: 'not all machines run a version of Shoal that has the tunnel, or their upgrade has only just ended',
+      why: 'some nodes run a version of Shoal without the tunnel, or were only just upgraded',
     })
   const records = readPeers(store)
   const offers = await offersOf(deps, records)
   const network = readClusterNetwork(store)
   const range = rangeFor(network, offers, wished)
   if (idOf(range, addressOf(range, records.length)) === undefined)
-    throw moveRefused.make({ why: `${range} has no room for ${records.length} machines` })
+    throw moveRefused.make({ why: `${range} is too small for ${records.length} nodes` })
   // Somebody has joined or left while the offers came.
   if (
     readPeers(store)

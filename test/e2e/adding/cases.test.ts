@@ -45,7 +45,7 @@ describe('e2e / adding / cases', function () {
   it('changes no machine if one cannot be reached, or its user cannot become root', async () => {
     refused(await lab.add('alpha', `ssh://root@${beta.address}:23`), /Connection refused[^]*SHOAL_SSH_FAILED/)
     refused(await lab.add('alpha', `asked@${beta.address}`), /there is no terminal[^]*SHOAL_ADD_NEEDS_ROOT/)
-    refused(await lab.addOnTerminal(['a', 'b', 'c'], 'alpha', `asked@${beta.address}`), /refused 3 passwords/)
+    refused(await lab.addOnTerminal(['a', 'b', 'c'], 'alpha', `asked@${beta.address}`), /rejected 3 passwords/)
     await beta.sh('echo plain:plain | chpasswd')
     refused(await lab.addOnTerminal(['plain'], 'alpha', `plain@${beta.address}`), /not in the sudoers file/)
     await untouched(alpha)
@@ -68,7 +68,7 @@ describe('e2e / adding / cases', function () {
     const pretend = (architecture: string): Promise<string> =>
       beta.sh(`printf '#!/bin/sh\\necho ${architecture}\\n' > /usr/local/bin/dpkg; chmod +x /usr/local/bin/dpkg`)
     await pretend('armhf')
-    refused(await lab.add('alpha', `root@${beta.address}`), /built for armhf[^]*SHOAL_MACHINE_UNFIT/)
+    refused(await lab.add('alpha', `root@${beta.address}`), /its architecture is armhf[^]*SHOAL_MACHINE_UNFIT/)
     await pretend(process.arch === 'arm64' ? 'amd64' : 'arm64')
     await laptop.sh('echo offline=true > ~/.npmrc')
     refused(await lab.add('alpha', `root@${beta.address}`), /SHOAL_NO_PACKAGES_FOR_PROCESSOR/)
@@ -161,6 +161,6 @@ describe('e2e / adding / cases', function () {
 
   it('does not take a peer whose daemon is stopped for a new machine', async () => {
     await beta.sh('systemctl stop shoal')
-    refused(await lab.add(`root@${beta.address}`), /no daemon answers[^]*SHOAL_MACHINE_OCCUPIED/)
+    refused(await lab.add(`root@${beta.address}`), /its daemon does not respond[^]*SHOAL_MACHINE_OCCUPIED/)
   })
 })

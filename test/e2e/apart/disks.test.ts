@@ -205,7 +205,7 @@ describe('e2e / disk of a lone peer', function () {
     await cluster.whileDown('peer-1', () => {
       file = flip(cluster, 'peer-1')
     })
-    const words = new RegExp(`the log in /var/lib/shoal/log is damaged, and no other peer has a copy: ${file} is damaged at \\d+\\n[^]*remove the file \`problem\``)
+    const words = new RegExp(`the log in /var/lib/shoal/log is damaged, and no other node has a copy: ${file} is damaged at \\d+\\n[^]*delete the file \`problem\``)
     await eventually('the refusal', () => words.test(cluster.log('peer-1')))
     await eventually('its exit status', async () => /daemon ended with status 1\n/.test(await cluster.inside('peer-1', 'cat', '/var/log/supervisor.log')))
     rmSync(join(cluster.dataDirectory('peer-1'), 'log/problem'))
@@ -221,7 +221,7 @@ describe('e2e / disk of a lone peer', function () {
       before = readFileSync(join(folder, journal()))
       truncateSync(join(folder, journal()), 20)
     })
-    await eventually('the refusal', () => /the state in \/var\/lib\/shoal\/state is damaged, and no other peer has a copy[^]*Restore the data directory from a copy/.test(cluster.log('peer-1')))
+    await eventually('the refusal', () => /the state in \/var\/lib\/shoal\/state is damaged, and no other node has a copy[^]*restore the data directory from a copy/.test(cluster.log('peer-1')))
     await cluster.whileDown('peer-1', () => writeFileSync(join(folder, journal()), before ?? ''))
     await eventually('a read', async () => (await cluster.kubectl.run(['get', 'configmap', 'kept', '--request-timeout=5s'])).status === 0, 40_000)
   })

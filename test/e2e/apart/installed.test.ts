@@ -112,7 +112,7 @@ describe('e2e / installed machines', function () {
     equal(status, 1, stdout + stderr)
     match(
       stderr,
-      new RegExp(`had before .*${second}: the daemon did not come back in its new version[^]*SHOAL_UPGRADE_WENT_BACK`),
+      new RegExp(`was rolled back .*${second}: the new version of the daemon did not start[^]*SHOAL_UPGRADE_WENT_BACK`),
     )
     match(stdout, new RegExp(`${first} runs the new version[^]*${first} goes back to the version that it had`))
     deepEqual([await builds(), await containers(cluster.names)], before)

@@ -111,10 +111,10 @@ describe('e2e / machine', function () {
       return cluster.inside('peer-1', 'timeout', '30', node, main, ...args).then(() => 'it worked', (error: Error) => error.message)
     }
     const expired = await token('--ttl', '1')
-    match(await inMachine('join', await token(), '--name', 'peer-2', '--data-dir', '/var/lib/second'), /already has a peer named peer-2/)
+    match(await inMachine('join', await token(), '--name', 'peer-2', '--data-dir', '/var/lib/second'), /already has a node named peer-2/)
     // The first question took longer than its second of life.
     match(await inMachine('join', expired, '--name', 'late', '--data-dir', '/var/lib/second'), /expired/)
-    match(await inMachine('daemon', '--data-dir', '/var/lib/shoal'), /another daemon runs with the data directory/)
+    match(await inMachine('daemon', '--data-dir', '/var/lib/shoal'), /another daemon is using the data directory/)
     equal((await cluster.local.daemonState('peer-1')).state, 'member')
   })
 
@@ -127,9 +127,9 @@ describe('e2e / machine', function () {
     const hasTunnel = (await cluster.local.status()).network?.tunnel !== undefined
     const device = (): Promise<string> => cluster.inside('peer-1', 'sh', '-c', 'ip -o link | grep -o "^[0-9]*: shoal.wg" || true')
     const deviceBefore = await device()
-    const refusal = (ofPort: RegExp): RegExp => (hasTunnel ? /ended with 1: [^]*another daemon of Shoal runs on this machine/ : ofPort)
+    const refusal = (ofPort: RegExp): RegExp => (hasTunnel ? /ended with 1: [^]*another Shoal daemon on this machine/ : ofPort)
     match(await inMachine('join', token.trim(), ...late), refusal(/ended with 1: [^]*cannot listen on \/ip4\/0\.0\.0\.0\/tcp\/7447\n[^]*ss -ltnp[^]*--listen/))
-    match(await inMachine('join', token.trim(), '--data-dir', '/var/lib/later', '--name', 'later'), /ended with 2: [^]*was good for 1 peer, and all have joined\n[^]*shoal token create/)
+    match(await inMachine('join', token.trim(), '--data-dir', '/var/lib/later', '--name', 'later'), /ended with 2: [^]*is used up: it was valid for 1 node\n[^]*shoal token create/)
     match(await inMachine('daemon', ...late, '--listen', '/ip4/0.0.0.0/tcp/7448'), refusal(/ended with 1: [^]*6443[^]*--api-port/))
     equal(await device(), deviceBefore)
     const removed = await cluster.shoal('peer', 'remove', 'late', '--force', '--data-dir', join(home, 'm1/lib/shoal'))
@@ -177,7 +177,7 @@ wait $!
 `)
     const { status, stderr } = await run('unshare', ['--user', '--map-root-user', 'sh', script, join(import.meta.dirname, '../../../shoal'), 'up', '--home', own])
     equal(status, 1, stderr)
-    match(stderr, /does not let an ordinary user make a user namespace: unshare: .+\n[^]*uidmap[^]*\/etc\/subuid[^]*user\.max_user_namespaces/)
+    match(stderr, /does not allow unprivileged user namespaces: unshare: .+\n[^]*uidmap[^]*\/etc\/subuid[^]*user\.max_user_namespaces/)
     equal((await shoal(own, 'down', '--purge')).status, 0)
     deepEqual(await leftOf(own), [])
   })
@@ -193,7 +193,7 @@ wait $!
     equal((await cluster.kubectl.run(['create', 'configmap', 'still-writes', '--request-timeout=20s'])).status, 0)
     await cluster.apply(JSON.stringify({ apiVersion: 'v1', kind: 'PersistentVolume', ...makeVolume('only-here', { nodeAffinity: onNode('peer-2'), local: { path: '/nowhere' } }) }))
     const held = await cluster.shoal('leave', '--data-dir', join(home, 'm2/lib/shoal'))
-    deepEqual([held.status, /peer-2 has data that no other peer has: the volumes of only-here[.] [^]*--force/.test(held.stderr)], [1, true], held.stderr)
+    deepEqual([held.status, /peer-2 has data that no other node has: the volumes of only-here[.] [^]*--force/.test(held.stderr)], [1, true], held.stderr)
     const left = await cluster.shoal('leave', '--force', '--data-dir', join(home, 'm2/lib/shoal'))
     equal(left.status, 0, left.stderr)
     await eventually('one peer', async () => (await cluster.local.status('peer-1')).peers.filter((peer) => peer.state !== 'left').length === 1)

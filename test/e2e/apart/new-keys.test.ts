@@ -40,7 +40,7 @@ describe('e2e / new keys', function () {
     await eventually('the loss to be noticed', async () => (await cluster.shoal('recover', ...at)).stdout.includes('would continue alone'), 60_000)
     const refused = await cluster.shoal('recover', '--alone', '--yes', ...at)
     equal(refused.status, 1)
-    match(refused.stderr, /no survivor can open the keys/)
+    match(refused.stderr, /no surviving node can decrypt its signing keys/)
     const recovered = await cluster.shoal('recover', '--alone', '--new-keys', '--yes', ...at)
     equal(recovered.status, 0, recovered.stderr)
     match(recovered.stdout, /has new keys/)

@@ -121,7 +121,7 @@ describe('e2e / packaged machines', function () {
     await cluster.must('tar', '-cf', join(folder, 'broken.tar'), '-C', broken, '--exclude=shoal/.cache', 'shoal')
     const { status, stdout, stderr } = await upgrade(join(folder, 'broken.tar'))
     equal(status, 1, stdout + stderr)
-    match(stderr, /had before .*peer-1: the daemon did not come back in its new version[^]*SHOAL_UPGRADE_WENT_BACK/)
+    match(stderr, /was rolled back .*peer-1: the new version of the daemon did not start[^]*SHOAL_UPGRADE_WENT_BACK/)
     deepEqual(
       (await versions()).map(([build]) => build),
       before.map(([build]) => build),

@@ -87,7 +87,7 @@ describe('e2e / upgrade', function () {
     const [name = '', other = ''] = cluster.names
     build(highestLevel)
     await restart(name)
-    const refusal = `agreed on feature level ${newer}, and this version of shoal knows levels up to ${highestLevel}`
+    const refusal = `uses feature level ${newer}, but this version of Shoal supports levels up to ${highestLevel}`
     await eventually('its refusal', () => cluster.log(name).includes(refusal), 30_000)
     equal((await cluster.kubectlOn(other, ['create', 'configmap', 'without-the-old'])).status, 0)
     build(newer)

@@ -93,7 +93,7 @@ describe('e2e / volumes', function () {
 
     const refused = await cluster.shoal('volume', 'abandon', 'default/data-counter-0', '--yes')
     equal(refused.status, 1)
-    match(refused.stderr, /which is alive: its data is there/)
+    match(refused.stderr, /which is alive and still has the data/)
     const [old] = await counted('counter-0')
     const given = cluster.shoal('volume', 'abandon', 'default/data-counter-0', '--yes', '--force')
     await kubectl('wait', '--for=jsonpath={.metadata.deletionTimestamp}', 'pvc/data-counter-0', '--timeout=20s')

@@ -122,7 +122,7 @@ describe('e2e / compose / faults', function () {
     match(await kubectl.ok(['get', 'pods', '-l', 'app=web-svr', '-o', 'name']), /pod\/web-svr/)
     const refused = await kubectl.run(['annotate', 'deployment', 'web-svr', '--overwrite', 'note=refused'])
     notEqual(refused.status, 0)
-    match(refused.stderr, /no majority/)
+    match(refused.stderr, /no quorum/)
     const backMs = performance.now()
     await cluster.reconnect(third, other)
     await whole()

@@ -124,7 +124,7 @@ describe('e2e / compose / replacing', function () {
     )
     equal((await docker('wait', 'shoal-lost')).trim(), '78')
     const { stderr } = await tryDocker('logs', 'shoal-lost')
-    match(stderr, new RegExp(`belongs to a peer of cluster ${theirs}, but the meeting place /meeting is that of cluster ${name}`))
+    match(stderr, new RegExp(`belongs to cluster ${theirs}, but the meeting place /meeting belongs to cluster ${name}`))
     equal((await cluster.status(1))?.peers.length, 3)
     await docker('start', stranger.container(1))
     await stranger.ready(1, ['peer-1'])

@@ -92,7 +92,7 @@ describe('e2e / homes', function () {
   it('the demo refuses such a cluster at once', async () => {
     const { status, stderr } = await homes.cluster.shoal('demo')
     equal(status, 2)
-    match(stderr, /stand in homes/)
+    match(stderr, /because it uses --homes/)
   })
 
   it('the machines reach the host; the host reaches them, by a link that they cannot use', async () => {
@@ -179,7 +179,7 @@ describe('e2e / homes', function () {
       (await homes.run({ routerOf: restricted }, 'ip', '-4', '-brief', 'addr', 'show', 'wan')).stdout,
       /UP +203\.0\.113\.100\/32 *\n$/,
     )
-    await rejects(homes.restartRouter(server), /it stands in no home/)
+    await rejects(homes.restartRouter(server), /it is not in a home/)
   })
 
   it('a line that is down cuts off the home, whose machines still reach each other', async () => {
@@ -242,7 +242,7 @@ describe('e2e / homes', function () {
     deepEqual(await on(restricted).source(on(symmetric).send(lanEnd(restricted))), lanEnd(symmetric))
     await homes.moveTo(symmetric, 'public')
     deepEqual(await mapping(symmetric), lanEnd(symmetric))
-    await rejects(homes.moveBeside(symmetric, 'nobody'), /nobody is no machine/)
+    await rejects(homes.moveBeside(symmetric, 'nobody'), /nobody is neither a machine/)
   })
 
   it('a machine sleeps, and wakes in another home', async () => {
@@ -283,7 +283,7 @@ describe('e2e / homes', function () {
   it('other places are refused; after down and up the machines are where they were', async () => {
     match(
       (await homes.cluster.shoal('up', '--homes', 'public,cone')).stderr,
-      /was made with --homes public,cone,restricted.*SHOAL_MADE_OTHERWISE/s,
+      /was created with --homes public,cone,restricted.*SHOAL_MADE_OTHERWISE/s,
     )
     const address = homes.lanAddress(noUdp)
     for (const args of [['down'], ['up', '--apart']]) equal((await homes.cluster.shoal(...args)).status, 0)

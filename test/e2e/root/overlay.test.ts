@@ -113,7 +113,7 @@ describe('e2e / moving onto the tunnel', function () {
       'ip addr del 172.20.99.77/24 dev eth0; ip addr del 172.30.0.77/24 dev eth0',
     )
     match(doctor.stdout, /broken: on peer-1, .*172\.20\.99\.77\/24.*172\.20\.0\.0\/16/)
-    match(move.stderr, /the cluster stays as it is: the network 172\.30\.0\.77\/24 of peer-1 overlaps/)
+    match(move.stderr, /the overlay was not changed: the network 172\.30\.0\.77\/24 of peer-1 overlaps/)
   })
 
   it('turns back if a machine does not come along', async () => {
@@ -126,7 +126,7 @@ describe('e2e / moving onto the tunnel', function () {
     const failures = await whileAsking(async () => {
       const { status, stderr } = await cluster.shoal('overlay', 'wireguard', '--timeout', '20')
       equal(status, 1)
-      match(stderr, /peer-2 did not come along, so the cluster is back on VXLAN/)
+      match(stderr, /peer-2 could not switch, so the cluster is back on VXLAN/)
     })
     await cluster.inside('peer-2', 'nft', 'delete table ip wall')
     deepEqual([failures, await internal()], [[], before])

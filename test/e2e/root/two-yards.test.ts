@@ -63,7 +63,7 @@ describe('e2e / two yards', function () {
     await flat.local.killMachine('peer-1')
     await flat.local.startMachine('peer-1')
     match(readFileSync(flat.local.machine('peer-1').init, 'utf8'), new RegExp(`'--address' '${address}'`))
-    match((await flat.shoal('machine', 'move', 'peer-1', '--to', 'cone')).stderr, /made without --homes/)
+    match((await flat.shoal('machine', 'move', 'peer-1', '--to', 'cone')).stderr, /created without --homes/)
   })
 
   it('a cluster that exists refuses other settings', async () => {
@@ -75,7 +75,7 @@ describe('e2e / two yards', function () {
     })
     match(
       (await flat.shoal('up', ...small, '--overlay', 'wireguard')).stderr,
-      /--overlay wireguard: this cluster was made with --overlay vxlan/,
+      /--overlay wireguard: this cluster was created with --overlay vxlan/,
     )
   })
 

@@ -221,7 +221,7 @@ describe('e2e / sites / deploy', () => {
     const { status, stderr } = await underLoad(() => shoal('deploy'))
     rmSync(join(folder, 'compose.override.yaml'))
     equal(status, 1)
-    match(stderr, /status 3[^]*no such table: carts[^]*web does not stay up; what ran before runs again/)
+    match(stderr, /status 3[^]*no such table: carts[^]*web does not stay up; the previous version is running again/)
     deepEqual(await containers(), before)
   })
 

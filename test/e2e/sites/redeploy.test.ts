@@ -101,7 +101,7 @@ describe('e2e / sites / redeploy', function () {
     match(await type('"$SHOAL" deploy -p staging', 1), /db of the project store runs the same program/)
 
     writeFiles(folder, store(line.replace(path, `${path}-mistyped`)))
-    match(await type('"$SHOAL" deploy', 1), /is empty on this machine[^]*what ran before runs again/)
+    match(await type('"$SHOAL" deploy', 1), /is empty on this machine[^]*the previous version is running again/)
     writeFiles(folder, store(line, 2))
     await type('"$SHOAL" deploy')
     equal(await listing(), before)

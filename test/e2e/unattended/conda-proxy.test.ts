@@ -243,9 +243,9 @@ describe('unattended / proxy', function () {
 
   it('a wrong password and a proxy that is away are named, and no password is shown', async () => {
     const wrong = await shoalWith({ HTTPS_PROXY: proxy.url.replace('secret', 'mistyped') }, 'backup', bucket('never'))
-    match(wrong.stderr, /the proxy 203\.0\.113\.1:\d+ gives no connection to 203\.0\.113\.2:\d+: 40[17]/)
+    match(wrong.stderr, /to 203\.0\.113\.2:\d+ through the proxy 203\.0\.113\.1:\d+: 40[17]/)
     const away = await shoalWith({ HTTPS_PROXY: `ann:mistyped@${proxyAddress}:1` }, 'backup', bucket('never'))
-    match(away.stderr, /the proxy 203\.0\.113\.1:1 gives no connection to .*ECONNREFUSED/)
+    match(away.stderr, /through the proxy 203\.0\.113\.1:1: .*ECONNREFUSED/)
     ok(!`${wrong.stderr}${away.stderr}`.includes('mistyped'))
   })
 

@@ -131,7 +131,7 @@ describe('apiserver / in process', () => {
       ok(Number(missing.headers['x-shoal-revision']) > 0, 'an old copy may not know of it yet')
       const write = await fixture.http('POST', path, { body: JSON.stringify(configMap('no')), headers: { 'content-type': 'application/json' } })
       strictEqual(write.status, 503)
-      ok(write.text.includes('no majority of its voters'))
+      ok(write.text.includes('no quorum'))
       strictEqual(write.headers['retry-after'], undefined)
       // What the old copy knows nothing of may be there: that is not the cluster's 404, nor its 409.
       const json = { 'content-type': 'application/merge-patch+json' }

@@ -58,11 +58,11 @@ describe('cli / exec credentials', () => {
   })
 
   it('says why there is no credential', async () => {
-    await rejects(withProgram('exit 3'), /ended with status 3/)
-    await rejects(withProgram('echo secret'), /printed no JSON$/)
-    await rejects(withProgram(printing({})), /printed no ExecCredential/)
+    await rejects(withProgram('exit 3'), /exited with status 3/)
+    await rejects(withProgram('echo secret'), /did not print valid JSON$/)
+    await rejects(withProgram(printing({})), /did not print an ExecCredential/)
     await rejects(withProgram('', { command: './gone', installHint: 'Install it.' }), /was not found\. Install it\./)
-    await rejects(withProgram('', { apiVersion: 'v1' }), /apiVersion of its exec/)
+    await rejects(withProgram('', { apiVersion: 'v1' }), /exec\.apiVersion must be/)
   })
 
   it('runs nothing for a kubeconfig that another machine has sent', async () => {

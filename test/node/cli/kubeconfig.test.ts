@@ -66,12 +66,12 @@ contexts: [{name: c, context: {cluster: a, user: a}}]
 clusters: [{name: a, cluster: {server: https://a}}]
 users: [{name: a, user: ${user}}]
 `)
-    await rejects(readKubeconfig(withUser('{auth-provider: {name: oidc}}')), /auth-provider, which Shoal does not know/)
+    await rejects(readKubeconfig(withUser('{auth-provider: {name: oidc}}')), /auth-provider, which is not supported/)
     await rejects(readKubeconfig(withUser('{client-certificate: gone.pem}')), /cannot be used: .*gone\.pem/)
   })
 
   it('says what is wrong', async () => {
     for (const path of [join(folder, 'none'), file('a: [')]) await rejects(readKubeconfig(path), (error) => badKubeconfig.is(error))
-    await rejects(readKubeconfig(file('current-context: x')), /names no server/)
+    await rejects(readKubeconfig(file('current-context: x')), /has no server/)
   })
 })

@@ -51,7 +51,7 @@ describe('cli / program', () => {
 
   it('tells the cause, the remedy and the code of an error; a mistake of ours by its stack', () => {
     deepEqual(describeError(notUp.make({ home: '/h' })), {
-      lines: ['shoal: no cluster of this machine runs from /h', '  Start one with `shoal up`, or name another folder with --home. (SHOAL_NOT_UP)'], status: 1,
+      lines: ['shoal: no local cluster is running in /h', '  Start one with `shoal up`, or specify another folder with --home. (SHOAL_NOT_UP)'], status: 1,
     })
     const bug = describeError(new TypeError('x is undefined'))
     equal(bug.status, 70)

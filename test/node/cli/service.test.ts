@@ -48,6 +48,6 @@ describe('cli / service', () => {
       isActive('failed')
       return Promise.resolve(false)
     }
-    await rejects(serviceAnswers('/s', givenUp), /has ended/)
+    await rejects(serviceAnswers('/s', givenUp), /has stopped/)
   })
 })

@@ -73,6 +73,6 @@ describe('cli / target', () => {
   it('says of a member that starts that it does', async () => {
     await command.serve({ 'GET /status': () => Promise.reject(memberStarts.make({ name: 'a' })) })
     const { status, err } = await command.ask('status')
-    deepEqual([status, err[0]], [1, 'shoal: a is starting: it reads its state and looks for the other peers. Ask again in a moment, or another peer. If it stays so, its log says what it waits for (`journalctl -u shoal`). (SHOAL_MEMBER_STARTS)'])
+    deepEqual([status, err[0]], [1, 'shoal: a is starting: it is loading its state and connecting to the other nodes. Try again in a moment, or use another node. If the error persists, check `journalctl -u shoal`. (SHOAL_MEMBER_STARTS)'])
   })
 })

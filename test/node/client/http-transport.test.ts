@@ -106,7 +106,7 @@ describe('client / http transport', () => {
 
   it('names all addresses when none answers', async () => {
     const lonely = httpTransport({ servers: ['http://127.0.0.1:1'], ca: '' })
-    await assert.rejects(lonely.send({ method: 'GET', path: '/api' }), /no API server answered at http:\/\/127\.0\.0\.1:1/)
+    await assert.rejects(lonely.send({ method: 'GET', path: '/api' }), /no API server responded at http:\/\/127\.0\.0\.1:1/)
     await lonely.close()
   })
 })

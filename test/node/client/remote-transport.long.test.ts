@@ -247,7 +247,7 @@ describe('client / remote transport', function () {
     await transport.send(own(`${root}/a`))
     await assert.rejects(
       transport.send({ method: 'DELETE', path: `${root}/a` }),
-      (error) => error instanceof ApiError && error.code === 503 && /no majority/.test(error.message),
+      (error) => error instanceof ApiError && error.code === 503 && /no quorum/.test(error.message),
     )
   })
 

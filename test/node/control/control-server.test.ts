@@ -106,7 +106,7 @@ describe('control / control server', () => {
     }
     const refused = await ask('GET', '/refused')
     equal(refused.status, 409)
-    deepEqual(JSON.parse(refused.text), { error: 'a does not belong to a cluster yet. Make one with `shoal init`, or join one with `shoal join <invitation>`. (SHOAL_NOT_A_MEMBER)', code: 'SHOAL_NOT_A_MEMBER' })
+    deepEqual(JSON.parse(refused.text), { error: 'a does not belong to a cluster yet. Create a cluster with `shoal init`, or join one with `shoal join <invitation>`. (SHOAL_NOT_A_MEMBER)', code: 'SHOAL_NOT_A_MEMBER' })
     equal((await ask('GET', '/broken')).status, 500)
     equal((await ask('POST', '/body', '{"broken')).status, 400)
     equal((await ask('POST', '/body', JSON.stringify('x'.repeat(controlBodyBytes)))).status, 400)

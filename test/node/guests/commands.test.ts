@@ -179,6 +179,6 @@ describe('guests / commands of followers', () => {
     const answer = passing.pass({ method: 'POST', target: '/undo' })
     await hangs.promise
     membership.set('ant', 'dead')
-    await rejects(answer, /ant did not answer: it seems dead/)
+    await rejects(answer, /ant did not respond: it seems dead/)
   })
 })

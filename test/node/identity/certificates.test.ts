@@ -33,7 +33,7 @@ describe('identity / certificates', () => {
     const refused = (text: RegExp) => (error: unknown) => certificateRefused.is(error) && text.test(error.message)
     const stranger = await createAuthority('fedcba9876543210', nowMs)
     const other = (await createPeerKey()).peerId
-    assert.throws(() => verifyNodeCertificate(client, authority.certificate, other, nowMs), refused(/another peer/))
+    assert.throws(() => verifyNodeCertificate(client, authority.certificate, other, nowMs), refused(/another node/))
     assert.throws(() => verifyNodeCertificate(client, stranger.certificate, peerId, nowMs), refused(/authority/))
     assert.throws(() => verifyNodeCertificate(client, authority.certificate, peerId, nowMs + 91 * dayMs), refused(/expired/))
     assert.throws(() => verifyNodeCertificate(client, authority.certificate, peerId, nowMs - 2 * dayMs), refused(/before/))

@@ -184,7 +184,7 @@ describe('images / keeper', () => {
     cluster.peer(first).blobs.set(layer, Buffer.from('two'))
     await rejects(
       late.store.take(image, first),
-      (error) => peerImageRefused.is(error) && error.message.includes('is not the layer'),
+      (error) => peerImageRefused.is(error) && error.message.includes('does not match the layer'),
     )
     await late.store.take(image)
     deepEqual(late.blobs.get(layer), cluster.peer(second).blobs.get(layer))

@@ -134,7 +134,7 @@ describe('images / uploads', () => {
     await rejects(put('..%2Fstate', 0, gzipSync('c')), hasCode(405, /not allow/))
     await rejects(put(digest, 0, gzipSync('c'), '../up'), hasCode(400, /namespace of an image is invalid/))
     await rejects(offer(image, 'shop', 'Web/x'), hasCode(400, /name of an image is invalid/))
-    await rejects(offer({ ...image, documents: ['[]'] }), hasCode(400, /no JSON object/))
+    await rejects(offer({ ...image, documents: ['[]'] }), hasCode(400, /not a JSON object/))
   })
 
   it('forgets an upload that was given up', async () => {

@@ -167,10 +167,13 @@ describe('objects / cluster ranges / overlaps', () => {
       overlapWords(first, 'init'),
       /^The network 10\.244\.0\.77\/24 on eth0 overlaps 10\.244\.0\.0\/16, .* Pods, .* Run shoal init with --pod-range 10\.255\.0\.0\/16\.$/,
     )
-    match(overlapWords(first, 'join'), /other addresses and join again, or make a new cluster with --pod-range 10\.255/)
+    match(
+      overlapWords(first, 'join'),
+      /other addresses and join again, or create a new cluster with --pod-range 10\.255/,
+    )
     match(
       overlapWords({ ...first, suggestion: undefined }, 'later'),
-      /other addresses, or make a new cluster with a --pod-range that is free/,
+      /other addresses, or create a new cluster with a --pod-range that is free/,
     )
     const error = overlapError(found, 'init')
     ok(rangeOverlaps.is(error))

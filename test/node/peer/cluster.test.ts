@@ -189,7 +189,7 @@ describe('peer / alone', function () {
       await assert.rejects(cluster.start('ant'), (error: unknown) => {
         assert.ok(onlyLogDamaged.is(error))
         assert.match(error.message, /000000000001\.segment is damaged at \d+/)
-        assert.match(error.remedy, /remove the file `problem`/)
+        assert.match(error.remedy, /delete the file `problem`/)
         return true
       })
       await cluster.abandon('ant')

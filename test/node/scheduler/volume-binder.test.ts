@@ -65,7 +65,7 @@ describe('scheduler / volume binder', () => {
 
   it('gives up when the maker refuses the Node, the claim goes, time runs out or the scheduler stops', async () => {
     await start()
-    const refused = rejects(bind(), /the peer n1 cannot have the volume/)
+    const refused = rejects(bind(), /the node n1 cannot have the volume/)
     await settle()
     change((claim) => ({ ...claim, metadata: { ...claim.metadata, annotations: {} } }))
     await refused
@@ -77,11 +77,11 @@ describe('scheduler / volume binder', () => {
     api.clock.advance(volumeBindingMostMs)
     await late
     equal(binder.waitingPods, 0)
-    const stopped = rejects(bind(), /the scheduler stops/)
+    const stopped = rejects(bind(), /the scheduler is stopping/)
     await settle()
     abort.abort()
     await stopped
-    await rejects(bind(), /the scheduler stops/)
+    await rejects(bind(), /the scheduler is stopping/)
     abort = new AbortController()
     const gone = rejects(bind(), /"data" not found/)
     await settle()

@@ -141,7 +141,7 @@ describe('tunnel / move', () => {
 
   it('waits for a daemon, its Node and its paths', () => {
     const withB = (more: Partial<Mover>) => step([mover('a', 'beside'), mover('b', 'beside', more)])
-    match(withB({ runs: 'none' }), /^wait b its daemon has not started anew/)
+    match(withB({ runs: 'none' }), /^wait b its daemon has not restarted/)
     match(withB({ isNodeRight: false }), /^wait b its Node/)
     match(
       withB({ view: { nat: 'unknown', isMapped: false, paths: [path('a', 'none')] } }),
@@ -153,7 +153,7 @@ describe('tunnel / move', () => {
     const movers = [mover('a', 'inside'), mover('b', 'inside', { runs: undefined })]
     deepEqual(
       [step(movers, { to: 'vxlan' }), step(movers, { to: 'vxlan', passedOver: ['b'] })],
-      ['wait b its daemon does not answer', 'stage b beside'],
+      ['wait b its daemon does not respond', 'stage b beside'],
     )
   })
 

@@ -48,7 +48,7 @@ export function bucketSuite(server: SuiteServer): void {
   const completions: readonly (readonly [string, Answer, RegExp])[] = [
     ['an error', failedInside, /200 InternalError/],
     ['an error behind white space', { status: 200, body: ` \n \n  ${String(failedInside.body)}` }, /200 InternalError/],
-    ['nothing but white space', { status: 200, body: '  \n ' }, /cut off/],
+    ['nothing but white space', { status: 200, body: '  \n ' }, /truncated/],
     [
       'a success that is none',
       { status: 200, body: '<CompleteMultipartUploadResult/>' },
@@ -92,7 +92,7 @@ export function bucketSuite(server: SuiteServer): void {
   const denied = refusal(403, 'AccessDenied')
   const lessers: readonly (readonly [string, (asked: Asked) => boolean, RegExp])[] = [
     ['may not read', ({ method, url }) => method === 'GET' && url.search === '', /the bucket lists no such file/],
-    ['may only write', ({ method }) => method === 'GET', /has not said that it has all of it/],
+    ['may only write', ({ method }) => method === 'GET', /did not confirm the complete upload/],
   ]
   for (const [what, isDenied, words] of lessers) {
     it(`saves with keys that ${what}, warns of that, and reports no upload that has not ended`, async () => {
@@ -149,7 +149,7 @@ export function bucketSuite(server: SuiteServer): void {
   it('takes no page of a portal for an empty listing, nor half of a listing for all of it', async () => {
     const place = await open()
     proxy.fault = async () => ({ status: 200, body: '<html><body>Please sign in</body></html>' })
-    await rejects(place.list(''), failsWith(/not that of a bucket/))
+    await rejects(place.list(''), failsWith(/not from an S3 server/))
     proxy.fault = async () => ({
       status: 200,
       body: '<ListBucketResult><IsTruncated>true</IsTruncated></ListBucketResult>',
@@ -179,7 +179,7 @@ export function bucketSuite(server: SuiteServer): void {
     )
     const refusals: readonly (readonly [Answer, RegExp])[] = [
       [refusal(403, 'RequestTimeTooSkewed'), /this machine's clock is too far from the server's/],
-      [refusal(400, 'ExpiredToken'), /the session of the keys has ended/],
+      [refusal(400, 'ExpiredToken'), /the temporary credentials have expired/],
       [refusal(400, 'AuthorizationHeaderMalformed', '<Region>eu-west-1</Region>'), /add \?region=eu-west-1/],
       [
         { ...refusal(301, 'PermanentRedirect'), headers: { 'x-amz-bucket-region': 'eu-north-1' } },
@@ -194,6 +194,6 @@ export function bucketSuite(server: SuiteServer): void {
 
   it('gives up on a server that says nothing', async () => {
     proxy.fault = async () => 'silent'
-    await rejects((await open('x', {}, 20)).list(''), failsWith(/does not answer/))
+    await rejects((await open('x', {}, 20)).list(''), failsWith(/does not respond/))
   })
 }

@@ -71,7 +71,7 @@ export async function errorsPage(): Promise<string> {
     for (const value of Object.values(exported)) if (isErrorKind(value)) specs.set(value.spec.code, value.spec)
   }
   const rows = [...specs.values()].sort((a, b) => (a.code < b.code ? -1 : 1)).map((spec) => `| \`${spec.code}\` | ${spec.exitStatus ?? 1} | ${cell(spec.remedy)} |`)
-  return `# Errors\n\nGenerated from the declarations (\`npm run docs\`). A message says what is wrong with the particulars; this page says what to do.\n\n| code | exit status | remedy |\n| --- | --- | --- |\n${rows.join('\n')}\n`
+  return `# Errors\n\nGenerated from the declarations (\`npm run docs\`). An error message gives the cause and ends with a code. This page lists the remedy for each code.\n\n| code | exit status | remedy |\n| --- | --- | --- |\n${rows.join('\n')}\n`
 }
 
 const codesHeading = '## Codes\n'

@@ -58,18 +58,15 @@ export function completion(tags: readonly string[]): string {
 }
 
 const meanings = new Map([
-  ['SignatureDoesNotMatch', 'the keys do not open it: the secret key is wrong'],
-  [
-    'InvalidAccessKeyId',
-    'the keys do not open it: the server does not know the access key, or its session token is missing',
-  ],
-  ['InvalidToken', 'the keys do not open it: the session token is wrong'],
-  ['ExpiredToken', 'the session of the keys has ended, and new ones are needed'],
-  ['AccessDenied', 'the keys do not open it for this, or a rule of the bucket forbids it'],
-  ['RequestTimeTooSkewed', "this machine's clock is too far from the server's; the keys are not the cause"],
+  ['SignatureDoesNotMatch', 'access denied: the secret key is wrong'],
+  ['InvalidAccessKeyId', 'access denied: the server does not know the access key, or its session token is missing'],
+  ['InvalidToken', 'access denied: the session token is wrong'],
+  ['ExpiredToken', 'the temporary credentials have expired'],
+  ['AccessDenied', "access denied: the credentials or the bucket's policy do not allow this"],
+  ['RequestTimeTooSkewed', "this machine's clock is too far from the server's; the credentials are not the cause"],
   ['NoSuchBucket', 'there is no such bucket'],
   ['NoSuchKey', 'there is no such file'],
-  ['BadDigest', 'the bytes were changed on their way'],
+  ['BadDigest', 'the data was corrupted in transit'],
 ])
 
 /** Codes of what may go well the next time, whatever their status. */
@@ -98,8 +95,8 @@ function meaningOf({ status, root, otherRegion }: Unwanted, code: string): strin
   if (otherRegion !== undefined)
     return `the bucket is in the region ${otherRegion}: add ?region=${otherRegion} to its address`
   if (root?.name === 'Error')
-    return `the server refuses: ${textIn(root, 'Message').slice(0, messageMostChars) || 'it names no cause'}`
-  return status < 300 ? 'the answer is cut off, or not that of a bucket' : 'the answer is not that of a bucket'
+    return `the server rejected the request: ${textIn(root, 'Message').slice(0, messageMostChars) || 'no reason given'}`
+  return status < 300 ? 'the response is truncated, or not from an S3 server' : 'the response is not from an S3 server'
 }
 
 /**

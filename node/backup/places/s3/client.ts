@@ -87,7 +87,7 @@ export class BucketClient {
     const { silenceMs } = this.#patience
     const { method, body } = request
     const { url, headers } = await sign(this.#access, request, Date.now() + this.#skewMs)
-    const silent = (): Error => placeRefused.make({ reason: `${url.host} does not answer`, code: '', isPassing: true })
+    const silent = (): Error => placeRefused.make({ reason: `${url.host} does not respond`, code: '', isPassing: true })
     const waiting = new AbortController()
     const timer = setTimeout(() => waiting.abort(silent()), silenceMs + (body?.length ?? 0) / uploadLeastBytesPerMs)
     try {
@@ -121,7 +121,7 @@ async function textOf(answer: AsyncIterable<Buffer>): Promise<string> {
   for await (const chunk of answer) {
     sizeBytes += chunk.length
     if (sizeBytes > answerMostBytes)
-      throw placeRefused.make({ reason: 'the answer is too long to be that of a bucket', code: '', isPassing: false })
+      throw placeRefused.make({ reason: 'the response is too long for an S3 server', code: '', isPassing: false })
     chunks.push(chunk)
   }
   return Buffer.concat(chunks).toString()

@@ -41,7 +41,7 @@ export class BucketFiles {
     const tags: string[] = []
     const putPart = async (body: Uint8Array): Promise<void> => {
       if (tags.length === partsMost)
-        throw refused(`a bucket takes no file that is longer than ${(partsMost * partBytes) / 2 ** 30} GiB`)
+        throw refused(`a file in a bucket cannot be larger than ${(partsMost * partBytes) / 2 ** 30} GiB`)
       tags.push(
         await this.#client.send({ method: 'PUT', key, query: { partNumber: String(tags.length + 1), uploadId }, body }),
       )
@@ -77,7 +77,7 @@ export class BucketFiles {
     const answer = await this.#client.open({ method: 'GET', key, headers })
     if (range === undefined || answer.statusCode === partialContent) return answer
     answer.destroy()
-    throw refused('the server gives no parts of files')
+    throw refused('the server does not support range requests')
   }
 
   /** What begins so; `isDeep`: the files in folders instead of the folders. */
@@ -90,7 +90,7 @@ export class BucketFiles {
       const page = pageIn(
         await this.#client.ask({ method: 'GET', key: '', query: { ...query, ...more } }, 'ListBucketResult'),
       )
-      if (pages.some(({ next }) => next === page.next)) throw refused('the server lists the same files again and again')
+      if (pages.some(({ next }) => next === page.next)) throw refused('the server keeps listing the same files')
       pages.push(page)
       token = page.next
     } while (token !== undefined)

@@ -50,7 +50,7 @@ export async function checkHoldsVolumes(target: string): Promise<void> {
   if (!isPlace)
     throw badArgument.make({
       argument: target,
-      expected: 'a folder that exists or a bucket with --volumes: their data lies beside the file',
+      expected: 'an existing folder or a bucket, since --volumes stores data next to the backup file',
     })
 }
 

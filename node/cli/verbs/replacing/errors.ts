@@ -5,29 +5,28 @@ export const noSuchCopy = defineError<{ claim: string; source: string | undefine
   code: 'SHOAL_NO_SUCH_COPY',
   message: ({ claim, source }) =>
     source === undefined
-      ? `the volume of ${claim} has no copy that is whole`
-      : `${source} is neither a copy of ${claim} nor a volume that it has set aside`,
+      ? `the volume of ${claim} has no complete copy`
+      : `${source} is neither a copy of ${claim} nor one of its set-aside volumes`,
   remedy:
-    'Nothing was changed. `shoal volume copies` shows what there is. Without a copy, wait for the peer, or begin empty: `shoal volume abandon`.',
+    'Nothing was changed. `shoal volume copies` lists the copies. If there is none, wait for the node, or start with an empty volume: `shoal volume abandon`.',
 })
 
 export const volumeNotReplaced = defineError<{ reasons: readonly string[] }>({
   code: 'SHOAL_VOLUME_NOT_REPLACED',
   message: ({ reasons }) => reasons.join('\n'),
-  remedy: 'The claims that are named have the volumes that they had. Remove the cause, and run the command again.',
+  remedy: 'These claims keep their current volumes. Fix the cause and run the command again.',
 })
 
 export const volumesStay = defineError<{ reasons: readonly string[] }>({
   code: 'SHOAL_VOLUMES_STAY',
   message: ({ reasons }) =>
-    `the peer stays in the cluster, for some of its volumes have not moved; with --force it goes without them:\n${reasons.join('\n')}`,
-  remedy:
-    'Remove the cause, and run the command again. Volumes that a peer takes with it are out of reach of all Pods.',
+    `the node stays in the cluster because some of its volumes have not moved; with --force it leaves without them:\n${reasons.join('\n')}`,
+  remedy: 'Fix the cause and run the command again. Pods cannot use volumes on a node that has left.',
 })
 
 export const nodeStays = defineError<{ reasons: readonly string[] }>({
   code: 'SHOAL_NODE_STAYS',
   message: ({ reasons }) => `the node stays in the cluster:\n${reasons.join('\n')}`,
   remedy:
-    'Remove the cause, and run the command again. With --force the node leaves at once, without its volumes being moved or its Pods replaced first.',
+    'Fix the cause and run the command again. With --force, the node leaves immediately, without moving its volumes or Pods first.',
 })

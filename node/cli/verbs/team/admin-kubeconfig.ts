@@ -19,7 +19,7 @@ export async function renewedKubeconfig(
 ): Promise<string> {
   const text = await askDaemon(context, flags, controlRoutes.kubeconfig.request({ query: {} }))
   if (!isPlainKubeconfig(text))
-    throw badKubeconfig.make({ file: `of ${server}`, reason: 'it has more than a server and certificates' })
+    throw badKubeconfig.make({ file: `of ${server}`, reason: 'it contains more than a server and certificates' })
   return withAddress(text, { server, tlsServerName: serverName })
 }
 

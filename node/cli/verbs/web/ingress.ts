@@ -112,7 +112,7 @@ function changed(own: IngressClass, changes: ReturnType<typeof changesOf>): Ingr
   if (mistake !== undefined)
     throw badArgument.make({
       argument: '--proxy-protocol',
-      expected: 'off, or on together with --trusted-proxies, which says who may use it',
+      expected: 'off, or on together with --trusted-proxies',
     })
   return { ...own, metadata: { ...own.metadata, annotations } }
 }

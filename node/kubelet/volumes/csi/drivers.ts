@@ -97,13 +97,13 @@ export class CsiDrivers implements PluginHandler {
     const { name, endpoint } = plugin
     const refuse = (reason: string): Error => pluginRefused.make({ plugin: name, reason })
     if (!speaksVersion1(plugin))
-      throw refuse(`it speaks CSI ${plugin.versions.join(', ') || 'of no version'}, and this kubelet 1.x`)
+      throw refuse(`it supports CSI ${plugin.versions.join(', ') || '(no version)'}, but this kubelet needs 1.x`)
     const before = this.#serving.get(name)
     // One that only registers anew goes on with what it is doing.
     const driver = before?.driver.endpoint === endpoint ? before.driver : new CsiDriver(name, endpoint)
     try {
       const info = await driver.learn()
-      if (info.nodeId === '') throw refuse('it does not say how it calls this machine')
+      if (info.nodeId === '') throw refuse('it did not report a node ID')
       const conflict = topologyConflict(this.#deps.node(), info)
       if (conflict !== undefined) throw refuse(conflict)
       this.#present.set(name, info)

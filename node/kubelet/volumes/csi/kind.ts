@@ -50,8 +50,7 @@ class CsiPodVolumes {
 
   async setUp(wanted: PodVolume, context: VolumeContext): Promise<string> {
     const source = sourceOf(wanted)
-    if (source === undefined)
-      throw volumeFailed.make({ volume: wanted.volume.name, reason: 'it is no volume of a storage driver' })
+    if (source === undefined) throw volumeFailed.make({ volume: wanted.volume.name, reason: 'it is not a CSI volume' })
     const volumes = await this.#csi.volumes()
     const signal = AbortSignal.any([context.signal, this.#endOf(wanted).signal])
     const ready = await volumes.find(wanted, source)
@@ -62,7 +61,7 @@ class CsiPodVolumes {
     await this.#wait(wanted, (report) => volumes.setUp(wanted, source, signal, report))
     const path = await volumes.find(wanted, source)
     if (path === undefined)
-      throw volumeFailed.make({ volume: wanted.volume.name, reason: 'it has been unmounted by somebody else' })
+      throw volumeFailed.make({ volume: wanted.volume.name, reason: 'it was unmounted by another process' })
     this.#lookAfter(wanted, source, context, signal)
     return path
   }

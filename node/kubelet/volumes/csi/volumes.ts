@@ -83,7 +83,7 @@ export class CsiVolumes {
         ? undefined
         : attachedName({ driver: source.driver, volumeHandle: source.handle })
     const placed = { ...placedVolume(wanted, source), attachedAs }
-    report(async () => 'something else is being done with the same volume on this machine')
+    report(async () => 'another operation on this volume is in progress on this node')
     await this.#order.run(keyOf(source), async () => {
       signal.throwIfAborted()
       // The Pod may name it twice.
@@ -120,7 +120,7 @@ export class CsiVolumes {
       await driver.act('NodePublishVolume', publish, signal)
       await this.#checkPublished(wanted, source)
       const group = groupToGive(wanted.pod, source, declared, driver)
-      report(async () => `all that is in the volume is given to the group ${group}`)
+      report(async () => `the volume's files are being assigned to the group ${group}`)
       const onlyOnMismatch = wanted.pod.spec?.securityContext?.fsGroupChangePolicy === 'OnRootMismatch'
       const passedOver = group === undefined ? undefined : await giveToGroup(publish.targetPath, group, onlyOnMismatch)
       tellOfPassedOver(this.#deps.recorder, wanted.pod, wanted.volume.name, passedOver)
@@ -157,7 +157,7 @@ export class CsiVolumes {
       ? ''
       : `. If the driver never mounts, annotate its CSIDriver with ${allowUnmounted}=true`
     throw csiFailed.make({
-      reason: `${source.driver} says that the volume is ready, but ${missing} at ${target}: ${remedy}${other}`,
+      reason: `${source.driver} reports that the volume is ready, but ${missing} at ${target}: ${remedy}${other}`,
     })
   }
 
@@ -321,7 +321,7 @@ export class CsiVolumes {
     this.#deps.drivers.expect(name, podUid)
     if (driver === undefined)
       throw csiFailed.make({
-        reason: `driver name ${name} not found in the list of registered CSI drivers: its node plugin does not run on this machine, or has not registered yet`,
+        reason: `driver name ${name} not found in the list of registered CSI drivers: its node plugin is not running on this node, or has not registered yet`,
       })
     return driver
   }
@@ -367,8 +367,8 @@ export class CsiVolumes {
     report(async () => {
       const error = (await this.#attachment(source))?.status?.attachError?.message
       return error === undefined
-        ? 'the volume is not attached to this machine yet'
-        : `the volume cannot be attached to this machine: ${error}`
+        ? 'the volume is not attached to this node yet'
+        : `the volume cannot be attached to this node: ${error}`
     })
     await used.take(name)
     for (;;) {

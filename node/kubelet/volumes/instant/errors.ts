@@ -16,6 +16,6 @@ export interface InstantRefusal {
 /** A volume cannot be copied as of one instant now. The reason ends with what to do, where there is something. */
 export const noInstant = defineError<InstantRefusal>({
   code: 'SHOAL_NO_INSTANT',
-  message: ({ volume, reason }) => `the volume ${volume} cannot be copied as of one instant: ${reason}`,
-  remedy: 'Do what the reason says. The volume and its earlier copies are as they were, and its Pods run.',
+  message: ({ volume, reason }) => `cannot make a point-in-time copy of the volume ${volume}: ${reason}`,
+  remedy: 'Fix the cause. The volume, its existing copies and its Pods are not affected.',
 })

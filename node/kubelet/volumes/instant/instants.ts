@@ -148,7 +148,7 @@ export class Instants implements VolumeInstants {
   #places(name: string): Places {
     // Annotations name volumes too.
     if (!/^[a-z0-9][a-z0-9.-]*$/.test(name))
-      throw noInstant.make({ volume: name, obstacle: 'other', reason: 'that is not the name of a volume' })
+      throw noInstant.make({ volume: name, obstacle: 'other', reason: 'the volume name is invalid' })
     const within = (folder: string): string => join(this.#volumesDirectory, folder, name)
     return {
       name,
@@ -185,7 +185,7 @@ export class Instants implements VolumeInstants {
     if (!found.isDirectory())
       throw pathFailed.make({
         path: places.folder,
-        reason: 'it is no folder: mount a disk there in place of a link to it',
+        reason: 'it is not a folder: mount the disk there instead of linking to it',
       })
     if (wish.hook !== undefined) await unlessAborted(runVolumeHook(this.#deps, this.freezer, places, wish.hook), signal)
     if (await canSnapshot(places.folder)) return { folder: places.instant, ...(await this.#snapshot(places, signal)) }
@@ -203,7 +203,7 @@ export class Instants implements VolumeInstants {
       signal,
     )
     if (await lacksSubvolume(places.instant))
-      throw pathFailed.make({ path: places.folder, reason: 'a subvolume was made in it meanwhile' })
+      throw pathFailed.make({ path: places.folder, reason: 'a subvolume was created in it during the copy' })
     return standstill
   }
 

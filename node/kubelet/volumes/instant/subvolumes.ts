@@ -71,7 +71,7 @@ export const lacksSubvolume = (snapshot: string): Promise<boolean> => hasFolderW
  */
 export async function makeSnapshot(folder: string, snapshot: string, signal: AbortSignal): Promise<void> {
   const { status, stderr } = await runCommand('btrfs', ['subvolume', 'snapshot', '--', folder, snapshot], { signal })
-  if (status !== 0) throw pathFailed.make({ path: folder, reason: `btrfs makes no snapshot: ${stderr.trim()}` })
+  if (status !== 0) throw pathFailed.make({ path: folder, reason: `the btrfs snapshot failed: ${stderr.trim()}` })
 }
 
 /** Removes a folder or a subvolume with all that is in it, if it is there. Rejects with pathFailed. */

@@ -80,7 +80,7 @@ export async function awaitStops(deps: UsersDeps, own: OwnVolume, signal: AbortS
       throw noInstant.make({
         volume: own.name,
         obstacle: 'other',
-        reason: `its Pod ${identityOf(user.pod).name} does not stop`,
+        reason: `its Pod ${identityOf(user.pod).name} has not stopped`,
       })
     await pause(stopsLookMs, undefined, { signal })
   }

@@ -72,28 +72,36 @@ describe('backup / file / damage', () => {
     ['another kind of file', [Buffer.from('text')], { code: 'SHOAL_NOT_A_BACKUP' }],
     ['a later format', [headOf({}, String(formatVersion + 1))], { code: 'SHOAL_BACKUP_TOO_NEW' }],
     ...['0', '99.5'].map(
-      (version) => [`the version ${version}`, [headOf({}, version)], /first lines are not whole/] as const,
+      (version) => [`the version ${version}`, [headOf({}, version)], /header is incomplete/] as const,
     ),
-    ['half a head', [headOf().subarray(0, -1)], /first lines are not whole/],
+    ['half a head', [headOf().subarray(0, -1)], /header is incomplete/],
     ...Object.keys(about).map(
       (field) =>
-        [`a head without ${field}`, [headOf({ [field]: undefined }), marked(frame)], /does not say of what/] as const,
+        [`a head without ${field}`, [headOf({ [field]: undefined }), marked(frame)], /its header is invalid/] as const,
     ),
     ['half a mark', [headOf(), marked(frame).subarray(0, 5)], /end is missing/],
     ['half a frame', [headOf(), marked(frame).subarray(0, -1)], /end is missing/],
-    ['a wrong mark', [headOf(), marked(frame, [0, 4, frame.length])], /do not follow/],
-    ['a mark of another size', [headOf(), marked(frame, [skippableMagic, 5, frame.length])], /do not follow/],
-    ['a frame beyond the limit', [headOf(), marked(frame, [skippableMagic, 4, frameMostBytes + 1])], /do not follow/],
+    ['a wrong mark', [headOf(), marked(frame, [0, 4, frame.length])], /out of order/],
+    ['a mark of another size', [headOf(), marked(frame, [skippableMagic, 5, frame.length])], /out of order/],
+    ['a frame beyond the limit', [headOf(), marked(frame, [skippableMagic, 4, frameMostBytes + 1])], /out of order/],
     ['a missing last line', fileOf(entry), /end is missing/],
     ['a missing entry', fileOf(end), /end is missing/],
-    ['an entry behind the end', fileOf(entry, end, entry), /goes on after/],
-    ['a line that is no object', fileOf(7, end), /no object/],
+    ['an entry behind the end', fileOf(entry, end, entry), /extra data after/],
+    ['a line that is no object', fileOf(7, end), /not a JSON object/],
     ['an entry without a key', fileOf({ ...entry, key: 7 }, end), /has no key/],
     ['an entry without a revision', fileOf({ ...entry, revision: '' }, end), /has no key/],
     ['an empty entry', fileOf({ ...entry, object: 7 }, end), /is empty/],
-    ['a volume without a copy or a reason', fileOf({ volume: { claim: 'a/b' } }), /names no copy/],
-    ['a snapshot id that is an option', fileOf({ volume: { copy: { ...copy, id: '--help' } } }), /names no copy/],
-    ['a repository that is a path', fileOf({ volume: { copy: { ...copy, repository: '../x' } } }), /names no copy/],
+    ['a volume without a copy or a reason', fileOf({ volume: { claim: 'a/b' } }), /lists no volume copy/],
+    [
+      'a snapshot id that is an option',
+      fileOf({ volume: { copy: { ...copy, id: '--help' } } }),
+      /lists no volume copy/,
+    ],
+    [
+      'a repository that is a path',
+      fileOf({ volume: { copy: { ...copy, repository: '../x' } } }),
+      /lists no volume copy/,
+    ],
     ['incomplete keys', fileOf({ keys: {} }), /its keys have no/],
   ] as const) {
     it(`refuses ${what}`, () => rejects(read(parts), expected))
@@ -117,7 +125,7 @@ describe('backup / file / damage', () => {
   it('refuses a short passphrase, and a cost that is out of range', () => {
     doesNotThrow(() => newSeal('x'.repeat(passphraseLeast)))
     throws(() => newSeal('x'.repeat(passphraseLeast - 1)), { code: 'SHOAL_BAD_PASSPHRASE' })
-    for (const cost of [1, 2.5, 64]) throws(() => keyOf({ salt: '', cost }, ''), /its seal is none/)
+    for (const cost of [1, 2.5, 64]) throws(() => keyOf({ salt: '', cost }, ''), /encryption header is invalid/)
   })
 
   it('reads the list of images, and refuses one under the name of another', async () => {
@@ -138,7 +146,7 @@ describe('backup / file / damage', () => {
       { name: 'web', isNeeded: true, lack: 'gone' },
     ])
     deepEqual([head.images, imageLacksOf(images)], [counts, ['the image web (gone)']])
-    await rejects(withImages([imageOf(uploaded, `sha256:${'b'.repeat(64)}`)]), /another image under the name/)
+    await rejects(withImages([imageOf(uploaded, `sha256:${'b'.repeat(64)}`)]), /different image under the name/)
     await rejects(withImages([imageOf('loaded:1', '../x')]), /has no digest/)
     await rejects(withImages([], 99), { code: 'SHOAL_BACKUP_TOO_NEW' })
   })

@@ -23,7 +23,7 @@ describe('backup / images / guards', () => {
 
   it('saves only the content of a digest, and takes no shorter file for it', async () => {
     const blobs = new SealedBlobs(site.place, 'c', Buffer.alloc(32))
-    await rejects(blobs.save(blob, Readable.from([Buffer.from('other')])), /has other content/)
+    await rejects(blobs.save(blob, Readable.from([Buffer.from('other')])), /does not match its digest/)
     await blobs.save(blob, Readable.from([content]))
     const [size = 0] = (await blobs.sizes()).values()
     ok(await blobs.isComplete(blob, size))
@@ -31,7 +31,7 @@ describe('backup / images / guards', () => {
     const headBytes = 'shoal-blob 1\n'.length + 32
     for (const shorter of [0, headBytes, size - 1]) {
       equal(await blobs.isComplete(blob, shorter), false)
-      await rejects(buffer(blobs.read(blob, shorter)), /changed or cut off/)
+      await rejects(buffer(blobs.read(blob, shorter)), /changed or truncated/)
     }
   })
 

@@ -114,11 +114,11 @@ describe('backup / images', () => {
     const [file = ''] = await largestFirst()
     const failure = async (): Promise<string> => (await restore(new TextImages(), named('first'), saved)).failed.join()
     truncateSync(file, 100_000)
-    match(await failure(), /changed or cut off/)
+    match(await failure(), /changed or truncated/)
     await save(new TextImages('first'), named('first'), 2)
     equal(await failure(), '')
     writeFileSync(file, readFileSync(file).fill(0, 70_000, 70_100))
-    match(await failure(), /changed or cut off/)
+    match(await failure(), /changed or truncated/)
   })
 
   it('lacks an image that is damaged or lost in the cluster, which counts only if a workload needs it', async () => {
@@ -126,7 +126,7 @@ describe('backup / images', () => {
     source.read = () => Readable.from([Buffer.from('something else')])
     const saved = await save(source, named('first', 'lost'))
     equal(imageLacksOf(saved).length, 1)
-    match(imageLacksOf(saved).join(), /has other content/)
+    match(imageLacksOf(saved).join(), /does not match its digest/)
     match((await restore(new TextImages(), named('first', 'lost'), saved)).notes.join(), /no rollback.*no peer has it/)
   })
 

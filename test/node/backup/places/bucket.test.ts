@@ -115,7 +115,7 @@ describe('backup / places / access', () => {
   it('names what is wrong with keys or an address', async () => {
     await rejects(
       keysIn(plain.replace('KEY', '“KEY”')),
-      (error) => noBucketAccess.is(error) && /sign that no key has/.test(error.message),
+      (error) => noBucketAccess.is(error) && /invalid character/.test(error.message),
     )
     await rejects(
       bucketAccess('s3://backups', { AWS_SHARED_CREDENTIALS_FILE: folder }),

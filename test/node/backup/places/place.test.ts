@@ -168,7 +168,7 @@ describe('backup / places', () => {
     const stranger = await openPlace('s3://backups', { ...server.environment, AWS_SECRET_ACCESS_KEY: 'wrong' })
     await rejects(
       stranger.save('x', chunks('x')),
-      (error) => placeFailed.is(error) && /the keys do not open it/.test(error.message),
+      (error) => placeFailed.is(error) && /access denied/.test(error.message),
     )
     await rejects(
       (await openPlace('s3://others', server.environment)).list(''),
@@ -198,7 +198,7 @@ describe('backup / places', () => {
     equal(await place.save('by-profile', chunks('x')), 1)
     await rejects(
       openPlace(address, { AWS_SHARED_CREDENTIALS_FILE: file }),
-      (error) => noBucketAccess.is(error) && /no keys for the profile default/.test(error.message),
+      (error) => noBucketAccess.is(error) && /no credentials for the profile default/.test(error.message),
     )
     await rejects(openPlace(address, { HOME: join(folder, 'nobody') }), noBucketAccess.is)
   })

@@ -86,7 +86,7 @@ describe('backup / state / taking', () => {
     })
     await rejects(
       takeBackup(make(false).parts, { passphrase, withKeys: true }),
-      (error) => keysElsewhere.is(error) && error.message.endsWith('these can: alpha'),
+      (error) => keysElsewhere.is(error) && error.message.endsWith('these nodes can: alpha'),
     )
     await rejects(takeBackup(make().parts, { passphrase: 'short', withKeys: false }), badPassphrase.is)
   })

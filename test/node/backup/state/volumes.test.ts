@@ -234,7 +234,7 @@ describe('backup / state / volumes', () => {
   it('changes nothing if a claim would begin empty, unless that is wished', async () => {
     await rejects(
       fresh.restore(saved),
-      (error) => dataMissing.is(error) && /shop\/mail is not found: the backup lacks it/.test(error.message),
+      (error) => dataMissing.is(error) && /shop\/mail was not found: the backup lacks it/.test(error.message),
     )
     await rejects(
       fresh.restore(saved, { source: undefined }),

@@ -49,7 +49,7 @@ describe('cli / acme / account', () => {
     const { isTTY } = process.stdin
     process.stdin.isTTY = false
     const declined = await setUp(...binding).finally(() => (process.stdin.isTTY = isTTY))
-    match(declined.said, /terms of service: data:text\/plain.*\n.*were not agreed to/)
+    match(declined.said, /terms of service: data:text\/plain.*\n.*did not agree to its terms/)
     deepEqual(
       rig.asked.filter(({ path }) => path !== '/dir'),
       [],

@@ -159,7 +159,7 @@ describe('cli / deploying / concerns', function () {
     await shoal.ok('deploy')
     shoal.compose({ db: { image: 'crashing', volumes: [mount] }, reader })
     match(await shoal.fails('deploy db'), /while these services keep using it: reader/)
-    match(await shoal.fails('deploy'), /what ran before runs again/)
+    match(await shoal.fails('deploy'), /the previous version is running again/)
     deepEqual(bench.happened.slice(2, 4).toSorted(), ['-db:one', '-reader:one'])
     await checkOnVolume()
     shoal.compose({ db: { image: 'two', volumes: [mount] }, reader })

@@ -159,7 +159,7 @@ describe('cli / deploying / deploy', function () {
     equal((await deploy('web', 'two')).status, 0)
     match(
       (await deploy('app', 'two')).err,
-      /would move from the Ingress shop\d+\/web to app, without what may guard it: nginx.*source-range\n/,
+      /would move from the Ingress shop\d+\/web to app, and lose annotations that may protect it: nginx.*source-range\n/,
     )
   })
 
@@ -220,7 +220,7 @@ describe('cli / deploying / deploy', function () {
       bench.write('compose.yaml', 'services: { web: { image: crashing } }'),
     )
     deepEqual([status, out], [1, ''])
-    match(err, /web-\w+-\w+:\n[^]*removing web[^]*shoal: web does not stay up; nothing of the project runs\n/)
+    match(err, /web-\w+-\w+:\n[^]*removing web[^]*shoal: web does not stay up; the project is not running\n/)
   })
 
   it('replaces all services of a project, and deletes volumes, only when told so', async () => {
@@ -290,8 +290,8 @@ describe('cli / deploying / deploy', function () {
 
   it('names what is wrong with the command line or the way to the cluster', async () => {
     const refusals: readonly (readonly [readonly string[], RegExp])[] = [
-      [['compose.yaml'], /a compose file is named with -f/],
-      [['app', '--env-file', '.env'], /-e gives an image its variables/],
+      [['compose.yaml'], /use -f for a compose file/],
+      [['app', '--env-file', '.env'], /use -e to set variables for an image/],
       [['app', '--port', 'http'], /--port http: expected a whole number/],
       [['app', '-e', 'UNSET'], /--env UNSET: expected NAME=VALUE/],
       [['app', '--context', 'other'], /it has no context other/],

@@ -37,7 +37,7 @@ describe('cli / deploying / history', function () {
     await shoal.ok('deploy')
     match((await shoal.ok('history')).out, /\n2 \(current\) +\S+Z +\w\S* +- +deploy +.*web=two.*worker removed$/)
     rmSync(bench.folder, { recursive: true })
-    match(await shoal.fails('rollback'), /no project is named/)
+    match(await shoal.fails('rollback'), /no project was specified/)
     match((await shoal.ok(`rollback -p ${bench.namespace}`)).out, /is rolled back to revision 1\.$/)
     deepEqual([await bench.running(), await bench.keys()], [['web:one', 'worker:one'], before])
     match((await shoal.ok(`rollback 1 -p ${bench.namespace}`)).out, /already runs revision 1/)
@@ -61,7 +61,7 @@ describe('cli / deploying / history', function () {
     equal(JSON.parse((await shoal.ok('history --json')).out)[0].images.web, 'one')
     match(await shoal.fails('rollback'), /has no earlier revision; its revisions: 1\n/)
     match(await shoal.fails('rollback 7'), /has no revision 7/)
-    match(await shoal.fails('rollback web'), /expected the number of a revision/)
+    match(await shoal.fails('rollback web'), /expected a revision number/)
   })
 
   it('keeps ten revisions with their images and files, and none after undeploy', async () => {

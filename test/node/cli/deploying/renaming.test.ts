@@ -33,7 +33,10 @@ describe('cli / deploying / renaming', function () {
   it('stops a service that stays and hands its folder over, also when going back', async () => {
     const { bench } = shoal
     await bench.deploy({ db: db(folder()) })
-    await rejects(bench.deploy({ db: { image: 'proxy' }, pg: db(folder(), 'crashing') }), /what ran before runs again/)
+    await rejects(
+      bench.deploy({ db: { image: 'proxy' }, pg: db(folder(), 'crashing') }),
+      /the previous version is running again/,
+    )
     deepEqual(
       bench.happened.filter((line) => !line.endsWith('proxy')),
       ['+db:1', '-db:1', '+pg:crashing', '-pg:crashing', '+db:1'],
@@ -59,7 +62,7 @@ describe('cli / deploying / renaming', function () {
     await rejects(bench.deploy({ pg: db(folder()) }, { client }), /killed/)
     shoal.compose({ pg: db('data') })
     match((await shoal.run('deploy --diff')).err, /pg would have the volume data/)
-    await rejects(bench.deploy({ pg: db(folder(), 'crashing') }), /what ran before runs again/)
+    await rejects(bench.deploy({ pg: db(folder(), 'crashing') }), /the previous version is running again/)
     deepEqual(bench.happened, ['+db:1', '-db:1', '+pg:crashing', '-pg:crashing', '+db:1'])
   })
 
@@ -74,7 +77,7 @@ describe('cli / deploying / renaming', function () {
       'its deletion',
       async () => (await client.resource(pods).get(name, namespace)).metadata.deletionTimestamp !== undefined,
     )
-    await rejects(bench.deploy({ pg: db(folder()) }), /is still there/)
+    await rejects(bench.deploy({ pg: db(folder()) }), /is still being deleted/)
     deepEqual(shoal.started('pg'), [])
   })
 

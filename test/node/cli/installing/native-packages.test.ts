@@ -61,7 +61,7 @@ describe('cli / installing / native packages', function () {
   it('refuses a package that is missing or has another hash', async () => {
     await rejects(fitToPlatform(tree, { ...linux, processor: 'x64' }), /answered 404/)
     tarball = tarball.subarray(1)
-    await rejects(fitToPlatform(tree, linux), /another hash/)
+    await rejects(fitToPlatform(tree, linux), /checksum does not match/)
     deepEqual(readdirSync(join(tree, 'node_modules')), [])
   })
 })

@@ -16,7 +16,7 @@ describe('cli / machines / faults', () => {
   })
 
   it('refuses what does not go with the action', () => {
-    throws(() => faultOf('kill', undefined, { to: 'cone' }), /--to: expected it only with move/)
+    throws(() => faultOf('kill', undefined, { to: 'cone' }), /--to: expected this flag only with move/)
     throws(() => faultOf('move', 'peer-2', {}), /nothing after the name/)
     throws(() => faultOf('router', undefined, {}), /restart or readdress/)
     throws(() => faultOf('line', undefined, {}), /down, up, --mtu/)

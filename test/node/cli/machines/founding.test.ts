@@ -26,10 +26,10 @@ describe('cli / machines / founding', () => {
     const made = { overlay: 'wireguard', podRange: '10.8.0.0/16' } as const
     checkSameFounding(made, {})
     checkSameFounding(made, { ...made, nodePorts: '30000-32767' })
-    throws(() => checkSameFounding(made, { podRange: '10.9.0.0/16' }), /was made with --pod-range 10\.8\.0\.0\/16/)
+    throws(() => checkSameFounding(made, { podRange: '10.9.0.0/16' }), /was created with --pod-range 10\.8\.0\.0\/16/)
     throws(
       () => checkSameFounding(made, { serviceRange: '10.9.0.0/16' }),
-      /was made with --service-range 10\.96\.0\.0\/16/,
+      /was created with --service-range 10\.96\.0\.0\/16/,
     )
   })
 
@@ -44,7 +44,7 @@ describe('cli / machines / founding', () => {
     deepEqual(chooseHomes(undefined, true), ['public', 'restricted', 'restricted'])
     for (const asked of [undefined, true, homes] as const) deepEqual(chooseHomes({ homes }, asked), homes)
     equal(chooseHomes({}, undefined), undefined)
-    throws(() => chooseHomes({}, true), /made without --homes/)
-    throws(() => chooseHomes({ homes }, ['public']), /made with --homes public,cone/)
+    throws(() => chooseHomes({}, true), /created without --homes/)
+    throws(() => chooseHomes({ homes }, ['public']), /created with --homes public,cone/)
   })
 })

@@ -35,17 +35,17 @@ describe('cli / machines / image-archive', () => {
     )
   })
   it('may be a folder', async () => {
-    await rejects(openImageArchive(folder, nobody), /expected index.json in this folder/)
+    await rejects(openImageArchive(folder, nobody), /expected a folder in the OCI layout/)
     mkdirSync(join(folder, 'blobs'))
     writeFileSync(join(folder, 'index.json'), '{}')
     const tar = await buffer(await openImageArchive(folder, nobody))
     equal(execFileSync('tar', ['-xO', './index.json'], { input: tar, encoding: 'utf8' }), '{}')
   })
   it('is refused when it is packed in another way, and fails when it is cut off', async () => {
-    await rejects(opened(Buffer.from('fd377a585a000004', 'hex')), /packed with xz/)
+    await rejects(opened(Buffer.from('fd377a585a000004', 'hex')), /compressed with xz/)
     await rejects(
       opened(gzipSync('archive '.repeat(1000)).subarray(0, 40)),
-      /damaged or cut off: unexpected end of file/,
+      /damaged or truncated: unexpected end of file/,
     )
   })
 })

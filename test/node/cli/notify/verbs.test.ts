@@ -60,7 +60,7 @@ describe('cli / notify / verbs', function () {
     const cases = {
       'add a.test/hunter2': /needs a scheme/,
       'add ftp://a.test/': /begins with http/,
-      'add https://a.test/': /exists already/,
+      'add https://a.test/': /already exists/,
       'add https://b.test/ --name webhook': /is taken/,
       'add https://b.test/ --name A/b': /lowercase/,
       'add https://b.test/ --type pager': /must be one of/,
@@ -95,7 +95,7 @@ describe('cli / notify / verbs', function () {
     match(await shoal('why --since 2d -n other'), /^Node box/)
     match(await shoal('why deploy/old -n shop --since 2d'), /^Deployment shop\/old.*\n {2}It crashes$/)
     match(await shoal('why node/a --since 90d'), /^No problem was recorded .*\n\nProblems are kept for 30d/)
-    match(await refusal('why --since yesterday'), /how long ago/)
+    match(await refusal('why --since yesterday'), /expected a duration/)
     match(await refusal('why https://a.test/ --since 1h'), /with --since/)
   })
 })

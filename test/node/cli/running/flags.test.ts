@@ -4,7 +4,7 @@ import { TestCommand } from '../../../support/cli/command.ts'
 
 const refusals = {
   'exec --privileged web sh': /--privileged is not supported/,
-  'exec web -T sh': /flags of shoal go before the service/,
+  'exec web -T sh': /put Shoal's flags before the service/,
   'run -v a:b web': /--volume is not supported/,
   'run -p 8080:80 web': /-p names the project/,
   'run --pull sometimes web': /always, missing or never/,

@@ -110,9 +110,9 @@ describe('cli / team / providers', () => {
     const wrong = provider.configuration({ claimMappings: {}, userValidationRules: [{ expression: '1' }] })
     match(
       await bench.refusal('oidc', 'setup', bench.file(wrong)),
-      /is refused:\n.*must evaluate to bool\n.*username: Required value/,
+      /was rejected:\n.*must evaluate to bool\n.*username: Required value/,
     )
-    match(await bench.refusal('oidc', 'setup', bench.file('a: [')), /is refused:\n {2}yaml: line 1: [a-z ]+\n/)
+    match(await bench.refusal('oidc', 'setup', bench.file('a: [')), /was rejected:\n {2}yaml: line 1: [a-z ]+\n/)
     match(await bench.refusal('oidc', 'setup', bench.file(`${text}kind: Other\n`)), /"kind" already set/)
     match(
       await bench.refusal('oidc', 'setup', '--issuer', provider.url, '--client-id', 'other'),
@@ -133,7 +133,7 @@ describe('cli / team / providers', () => {
         '--ca',
         bench.file(provider.ca),
       ),
-      /it calls itself/,
+      /its issuer is/,
     )
     equal((await bench.run(['oidc', 'status'])).status, 1)
   })

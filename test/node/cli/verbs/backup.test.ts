@@ -102,7 +102,7 @@ describe('cli / verbs / backup and restore', () => {
     equal(asked[0]?.passphrase, encodeURIComponent('four words that nobody says'))
     match(
       (await command.ask('restore', path('sealed.backup'))).err.join('\n'),
-      /a terminal to ask on, or --passphrase-file/,
+      /an interactive terminal, or --passphrase-file/,
     )
   })
 
@@ -111,7 +111,7 @@ describe('cli / verbs / backup and restore', () => {
     isBroken = true
     const { status, err } = await command.ask('backup', path('home.backup'))
     deepEqual([status, readFileSync(path('home.backup'), 'utf8')], [1, 'good'])
-    match(err.join('\n'), /the daemon broke off in the middle, and nothing was saved/)
+    match(err.join('\n'), /the transfer from the daemon was interrupted, and nothing was saved/)
   })
 
   it('restores a file, and the newest one of a folder', async () => {
@@ -160,7 +160,7 @@ describe('cli / verbs / backup and restore', () => {
       '~ core/configmaps default/b (data.x)',
       '1 object would come back, 1 would be set back to what they were, 5 stay as they are',
     ])
-    match(err.join('\n'), /a terminal to confirm on, or --yes/)
+    match(err.join('\n'), /a terminal for confirmation, or --yes/)
     answer = report({ failed: ['core/pods shop/x: no room'] })
     equal((await command.ask('restore', path('home.backup'), '--yes')).status, 1)
     deepEqual(
@@ -212,7 +212,7 @@ describe('cli / verbs / backup and restore', () => {
       ],
     )
     for (const target of ['-', path('home.backup')])
-      match((await withVolumes(target)).err.join('\n'), /a folder that exists or a bucket with --volumes/)
+      match((await withVolumes(target)).err.join('\n'), /an existing folder or a bucket, since --volumes/)
   })
 
   it('says beforehand which data would come back, waits for it, and fails if a volume cannot be filled', async () => {

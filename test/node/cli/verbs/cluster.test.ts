@@ -123,12 +123,12 @@ describe('cli / verbs / cluster', () => {
     })
     const { status, err } = await command.run('status')
     equal(status, 1)
-    match(err.join('\n'), /^shoal: the cluster in \S+ is stopped\n +`shoal up` starts it again/)
+    match(err.join('\n'), /^shoal: the cluster in \S+ is stopped\n +Start it with `shoal up`/)
   })
 
   it('says which daemon it cannot ask', async () => {
     const { status: failed, err } = await command.ask('status')
     equal(failed, 1)
-    match(err.join('\n'), /no daemon answers on .*shoal\.sock.*\(SHOAL_DAEMON_UNREACHABLE\)$/s)
+    match(err.join('\n'), /cannot connect to the daemon at .*shoal\.sock.*\(SHOAL_DAEMON_UNREACHABLE\)$/s)
   })
 })

@@ -29,7 +29,7 @@ describe('cli / verbs / daemon', () => {
     deepEqual(asked, [{}, { invitation: 'shoal1.x' }])
     const { status, err } = await command.ask('init', '--name', 'alpha')
     equal(status, 2)
-    match(err.join(), /--name: expected it at the daemon, which runs already/)
+    match(err.join(), /--name: expected this option to be set on the daemon, which is already running/)
     equal(asked.length, 2)
     deepEqual(command.daemons, [])
     await command.end()

@@ -52,7 +52,7 @@ describe('cli / verbs / image', () => {
     await command.serve({ 'POST /images': async ({ stream }) => text(stream).then(() => ({ loaded: [], failed: [] })) })
     for (const ask of [command.ask('image', 'load', archive), command.watched('image', 'load', archive)]) {
       const { status, err } = await ask
-      deepEqual([status, /half\.tar\.gz: expected a whole archive; this one is damaged or cut off: unexpected end of file/.test(err.join('\n'))], [2, true], err.join('\n'))
+      deepEqual([status, /half\.tar\.gz: expected a complete archive; this one is damaged or truncated: unexpected end of file/.test(err.join('\n'))], [2, true], err.join('\n'))
     }
   })
 

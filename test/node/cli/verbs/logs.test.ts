@@ -45,6 +45,9 @@ describe('cli / verbs / logs', () => {
     writeFileSync(join(log, 'daemon.log'), `first\n${said}\nlast\n`)
     deepEqual(await command.run('logs', '--peer', '2', '--lines', '2'), { status: 0, out: [shown, 'last'], err: [] })
     deepEqual((await command.run('logs', '--peer', '2', '--json', '--lines', '2')).out, [said, 'last'])
-    match((await command.run('logs', '--peer', '3')).err.join('\n'), /--peer 3: expected a peer that has run/)
+    match(
+      (await command.run('logs', '--peer', '3')).err.join('\n'),
+      /--peer 3: expected a node that has been started before/,
+    )
   })
 })

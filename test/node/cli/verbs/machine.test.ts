@@ -22,7 +22,7 @@ describe('cli / verbs / machine', () => {
   it('machine says that nothing runs', async () => {
     const { status, err } = await command.run('machine', 'kill', 'peer-1')
     equal(status, 1)
-    match(err.join('\n'), /no cluster of this machine runs from .*SHOAL_NOT_UP/s)
+    match(err.join('\n'), /no local cluster is running in .*SHOAL_NOT_UP/s)
   })
 
   it('down is content with nothing, and --purge removes the folder', async () => {
@@ -36,7 +36,7 @@ describe('cli / verbs / machine', () => {
     mkdirSync(join(command.context.home, 'photos'), { recursive: true })
     const { status, err } = await command.run('down', '--purge')
     equal(status, 2)
-    match(err.join('\n'), /photos is in it.*nothing was removed.*SHOAL_NOT_A_HOME/s)
+    match(err.join('\n'), /it contains photos.*nothing was removed.*SHOAL_NOT_A_HOME/s)
     equal(existsSync(join(command.context.home, 'photos')), true)
   })
 

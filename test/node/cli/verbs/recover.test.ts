@@ -29,7 +29,7 @@ describe('cli / verbs / recover', () => {
     await command.serve({ 'GET /recovery': () => Promise.resolve(preview) })
     const ran = await command.ask('recover', '--alone', '--new-keys')
     equal(ran.status, 2)
-    match(ran.err.join('\n'), /a terminal to confirm on, or --yes/)
+    match(ran.err.join('\n'), /a terminal for confirmation, or --yes/)
   })
 
   it('with --yes it names the incarnation that it saw, and waits for the next one', async () => {
@@ -55,7 +55,7 @@ describe('cli / verbs / recover', () => {
     const ran = await command.ask('recover', '--alone', '--yes')
     equal(ran.status, 1)
     equal(asked, 0)
-    match(ran.err.join('\n'), /no survivor can open the keys[^]*; beta could open them[^]*--new-keys/)
+    match(ran.err.join('\n'), /no surviving node can decrypt its signing keys[^]*; beta could decrypt them[^]*--new-keys/)
   })
 
   it('has new keys made later, too, and asks before', async () => {
@@ -63,7 +63,7 @@ describe('cli / verbs / recover', () => {
     await command.serve({ 'POST /keys': () => Promise.resolve(void asked++) })
     const unasked = await command.ask('recover', '--new-keys')
     deepEqual([unasked.status, asked], [2, 0])
-    match(unasked.err.join('\n'), /a terminal to confirm on, or --yes/)
+    match(unasked.err.join('\n'), /a terminal for confirmation, or --yes/)
     const ran = await command.ask('recover', '--new-keys', '--yes')
     deepEqual([ran.status, asked], [0, 1])
     match(ran.out.join(), /Recreate kubeconfigs/)

@@ -63,7 +63,7 @@ describe('cli / verbs / volume backup', () => {
     writeFileSync(join(folder, 'file'), 'other')
     match(
       (await command.ask('volume', 'restore', 'default/data', join(folder, 'file'))).err.join('\n'),
-      /a terminal to confirm on, or --yes/,
+      /a terminal for confirmation, or --yes/,
     )
     equal(content, 'what was written')
   })

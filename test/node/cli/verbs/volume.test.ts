@@ -55,7 +55,7 @@ describe('cli / verbs / volume', () => {
   it('does nothing without a yes, or for what is no claim', async () => {
     const refused = await command.ask('volume', 'abandon', 'default/data-db-1')
     deepEqual([refused.status, asked], [2, []])
-    match(refused.err.join('\n'), /a terminal to confirm on, or --yes/)
+    match(refused.err.join('\n'), /a terminal for confirmation, or --yes/)
     match((await command.ask('volume', 'abandon', 'data-db-1', '--yes')).err.join('\n'), /expected <namespace>\/<claim>/)
     deepEqual(asked, [])
   })

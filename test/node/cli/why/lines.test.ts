@@ -324,7 +324,7 @@ spec: {selector: {app: web}, ports: [{port: 80}]}
     match((await cluster.why('large', '-n', 'room', ...viewer)).err.join('\n'), /forbidden/)
     match(
       (await cluster.why('-n', 'room', ...viewer)).err.join('\n'),
-      /you may not read the Pods of the namespace room/,
+      /you do not have permission to read Pods in the namespace room/,
     )
     match((await cluster.why('-n', 'rom')).err.join('\n'), /there is no namespace rom/)
   })

@@ -35,7 +35,7 @@ describe('control / volumes / volume content routes', () => {
     api.put('/api/v1/namespaces/default/pods', makeUser('data', 'n1') as never)
     await rejects(ask('GET /volumes/content', 'default/none'), { code: 'SHOAL_NO_SUCH_CLAIM' })
     await rejects(ask('GET /volumes/content', 'default/new'), /default\/new has no volume yet/)
-    await rejects(ask('GET /volumes/content', 'default/ceph'), /was not made by Shoal/)
+    await rejects(ask('GET /volumes/content', 'default/ceph'), /was not created by Shoal/)
     await rejects(ask('GET /volumes/content', 'default/far'), /n2.*its address is not known/)
     await rejects(ask('GET /volumes/content', 'default/data'), { code: 'SHOAL_OTHER_PEER_FAILED' })
     await rejects(ask('POST /volumes/content', 'default/data'), /the volume of default\/data is used by web/)

@@ -85,7 +85,7 @@ describe('copies / filling / unpacking', () => {
 
   it('removes nothing behind a link', async () => {
     symlinkSync(join(home, 'other'), join(home, 'volume/link'))
-    await rejects(fill({ held, changes: { '/v/link/data': '-' } }), /behind a link/)
+    await rejects(fill({ held, changes: { '/v/link/data': '-' } }), /through a symbolic link/)
     deepEqual(namesIn('other'), ['data'])
   })
 
@@ -94,12 +94,12 @@ describe('copies / filling / unpacking', () => {
       rmSync(folder, { recursive: true })
       symlinkSync(join(home, 'other'), folder)
     }
-    await rejects(fill({ restore }), /holds no folder/)
+    await rejects(fill({ restore }), /contains no folder/)
     deepEqual(namesIn('.'), ['other'])
   })
 
   it('refuses a copy for which the disk has no room', () =>
-    rejects(fill({ copy: { ...copy, bytes: 2 ** 60 } }), /the disk has room for/))
+    rejects(fill({ copy: { ...copy, bytes: 2 ** 60 } }), /the disk has only/))
 
   it('leaves no folder if it was aborted', async () => {
     await rejects(fill({ signal: AbortSignal.abort() }), { name: 'AbortError' })

@@ -153,13 +153,13 @@ describe('copies / holding / desk', () => {
       )
     equal(await ask('other', 'abcdef12'), 'full has tried abcdef12')
     equal(await ask('other', 'latest'), undefined)
-    await rejects(ask('guest', 'abcdef12'), /no repository of its volumes/)
+    await rejects(ask('guest', 'abcdef12'), /does not belong to its volumes/)
   })
 
   it('keeps no file that was changed or cut off on its way, and lets none replace a good one', async () => {
     const files = await from('other', 'full')
     await put(files, foreign, 'good')
-    await rejects(put(files, foreign, 'evil', fileOf('good')), /was changed on its way/)
+    await rejects(put(files, foreign, 'evil', fileOf('good')), /was corrupted in transit/)
     async function* cutOff(): AsyncGenerator<Buffer> {
       yield Buffer.from('go')
       throw new Error('the line is cut')

@@ -44,7 +44,7 @@ describe('copies / restic / restic', () => {
     match(lastArguments(), /--force/)
     await rejects(running(`${summary}; exit 3`).backup(instant, id), /cannot read all files/)
     match(lastArguments(), /--parent a+ /)
-    await rejects(running('').backup(instant, id), /named no snapshot/)
+    await rejects(running('').backup(instant, id), /did not report a snapshot/)
   })
 
   it('calls a copy damaged only if the cause is not on this machine', async () => {

@@ -34,7 +34,7 @@ describe('copies / rounds / round', function () {
     rmSync(bench.folder, { recursive: true })
     await bench.round(5 * minuteMs)
     equal(bench.newest.id, first.id)
-    match(bench.events.join(), /^CopyFailed: .*the folder of the volume is gone/)
+    match(bench.events.join(), /^CopyFailed: .*the volume's folder is missing/)
   })
 
   it('finds a changed bit in a file by a trial restore', async () => {
@@ -65,7 +65,7 @@ describe('copies / rounds / round', function () {
     })
     deepEqual(
       bench.record.failures.map(({ kind, reason, lacksInstant }) => [kind, lacksInstant, reason]),
-      [['volume', undefined, 'this machine has no restic: install it there (apt install restic)']],
+      [['volume', undefined, 'this node has no restic: install it there (apt install restic)']],
     )
   })
 

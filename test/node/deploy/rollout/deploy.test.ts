@@ -126,7 +126,10 @@ describe('deploy / rollout / deploy', function () {
 
   it('stops a renamed service before the new one gets its volume, and brings it back if that fails', async () => {
     await bench.deploy({ db: db('1') })
-    await rejects(bench.deploy({ postgres: db('crashing') }), /postgres does not stay up; what ran before runs again/)
+    await rejects(
+      bench.deploy({ postgres: db('crashing') }),
+      /postgres does not stay up; the previous version is running again/,
+    )
     await bench.deploy({ postgres: db('2') })
     deepEqual(bench.happened, [
       '+db:1',
@@ -147,7 +150,7 @@ describe('deploy / rollout / deploy', function () {
       web: { image: 'crashing', 'x-shoal': { host: 'new.example.test', port: 4000 } },
       worker: { image: '1' },
     }
-    await rejects(bench.deploy(broken), /web does not stay up; what ran before runs again/)
+    await rejects(bench.deploy(broken), /web does not stay up; the previous version is running again/)
     deepEqual(await bench.running(), ['cache:1', 'web:1', 'web:1'])
     deepEqual([await bench.keys(), await hosts(), await variables()], [before, ['shop.example.test'], ['OLD']])
     ok(!bench.happened.includes('-web:1'))
@@ -162,7 +165,7 @@ describe('deploy / rollout / deploy', function () {
   it('leaves only volumes of a first deployment that fails', async () => {
     await rejects(
       bench.deploy({ web: web('missing'), db: db('1') }),
-      /web does not start: its image cannot be had; nothing of the project runs, and its volumes stay/,
+      /web does not start: its image cannot be had; the project is not running, and its volumes are kept/,
     )
     deepEqual([await bench.keys(), await bench.running()], [['persistentvolumeclaim/data'], []])
   })
@@ -186,7 +189,7 @@ describe('deploy / rollout / deploy', function () {
       importer: { ...db(image), deploy: { mode: 'replicated-job', restart_policy: { condition: 'none' } } },
     })
     await bench.deploy(project('lasting'))
-    await rejects(bench.deploy(project('crashing')), /importer has failed; what ran before runs again/)
+    await rejects(bench.deploy(project('crashing')), /importer has failed; the previous version is running again/)
     deepEqual(bench.happened, [
       '+importer:lasting',
       '-importer:lasting',
@@ -204,7 +207,7 @@ describe('deploy / rollout / deploy', function () {
     } = await api.get('web', bench.namespace)
     await api.delete(name, namespace)
     const { spec } = await api.create({ metadata: { name, namespace, labels }, spec: { ports: [{ port: 80 }] } })
-    await rejects(bench.deploy({ web: web('crashing') }), /what ran before runs again/)
+    await rejects(bench.deploy({ web: web('crashing') }), /the previous version is running again/)
     equal((await api.get(name, namespace)).spec?.clusterIP, spec?.clusterIP)
     await bench.deploy({ web: web('1') })
     equal((await api.get(name, namespace)).spec?.clusterIP, 'None')
@@ -227,14 +230,14 @@ describe('deploy / rollout / deploy', function () {
     const interruption = new AbortController()
     const interrupted = rejects(
       bench.deploy({ web: web('slow') }, { signal: interruption.signal }),
-      /interrupted; what ran before runs again/,
+      /interrupted; the previous version is running again/,
     )
     await runs('web:slow')
     interruption.abort()
     await interrupted
     await rejects(
       bench.deploy({ web: web('slow') }, { timeoutMs: 20_000 }),
-      /web is not ready after 20 s; what ran before runs again/,
+      /web is not ready after 20 s; the previous version is running again/,
     )
     deepEqual(await bench.running(), ['web:1'])
   })
@@ -249,7 +252,7 @@ describe('deploy / rollout / deploy', function () {
     })
 
     it('takes its lock, and goes back to what ran before it', async () => {
-      await rejects(bench.deploy({ web: web('crashing') }), /what ran before runs again/)
+      await rejects(bench.deploy({ web: web('crashing') }), /the previous version is running again/)
       ok(bench.said.includes(`waiting for bob, who is changing ${bench.namespace}`))
       deepEqual(await bench.running(), ['web:1'])
     })
@@ -257,7 +260,7 @@ describe('deploy / rollout / deploy', function () {
     it('goes back to its version if that has come to run', async () => {
       bench.isSlow = false
       await eventually('its rollout to end', async () => (await webDeployment()).status?.replicas === 1)
-      await rejects(bench.deploy({ web: web('crashing') }), /what ran before runs again/)
+      await rejects(bench.deploy({ web: web('crashing') }), /the previous version is running again/)
       deepEqual(await bench.running(), ['web:slow'])
     })
   })
@@ -296,23 +299,23 @@ describe('deploy / rollout / deploy', function () {
 
   it('leaves a failure as it is if asked to, and still knows what ran', async () => {
     await bench.deploy({ web: web('1') })
-    await rejects(bench.deploy({ web: web('crashing') }, { goesBack: false }), /it stays as it is/)
+    await rejects(bench.deploy({ web: web('crashing') }, { goesBack: false }), /it was not rolled back/)
     deepEqual(await bench.running(), ['web:1', 'web:crashing'])
-    await rejects(bench.deploy({ web: web('crashing') }), /what ran before runs again/)
+    await rejects(bench.deploy({ web: web('crashing') }), /the previous version is running again/)
     deepEqual(await bench.running(), ['web:1'])
   })
 
   it('takes over neither a namespace nor an object of others', async () => {
     const api = bench.client.resource(namespaces)
     await api.create({ metadata: { name: bench.namespace } })
-    await rejects(bench.deploy({ web: web('1') }), /is not this project's: it lacks the labels/)
+    await rejects(bench.deploy({ web: web('1') }), /does not belong to this project: it lacks the labels/)
     await api.patch(bench.namespace, undefined, {
       metadata: { labels: { 'app.kubernetes.io/part-of': bench.namespace, 'app.kubernetes.io/managed-by': 'shoal' } },
     })
     await bench.client
       .resource(services)
       .create({ metadata: { namespace: bench.namespace, name: 'web' }, spec: { ports: [{ port: 80 }] } })
-    await rejects(bench.deploy({ web: web('1') }), /somebody else made in the namespace shop\d+: service\/web/)
+    await rejects(bench.deploy({ web: web('1') }), /that it does not own in the namespace shop\d+: service\/web/)
     deepEqual(await bench.keys(), ['service/web'])
   })
 
@@ -325,7 +328,7 @@ describe('deploy / rollout / deploy', function () {
       JSON.stringify(await bench.client.transport.send({ method: 'GET', path })).includes('"used"'),
     )
     await rejects(bench.deploy({ web: web('2'), db: db('1') }), (error: Error) => {
-      match(error.message, /^the cluster refuses persistentvolumeclaim\/data: .*quota/)
+      match(error.message, /^the cluster rejected persistentvolumeclaim\/data: .*quota/)
       return true
     })
     deepEqual(bench.happened, ['+web:1'])

@@ -36,7 +36,7 @@ describe('deploy / rollout / patient transport', () => {
       hanging,
     ]
     equal(await through((request, signal) => turns.shift()?.(request, signal) ?? Promise.resolve('done')), 'done')
-    deepEqual(said, ['waiting for the cluster: no API server answered at https://a'])
+    deepEqual(said, ['waiting for the cluster: no API server responded at https://a'])
   })
 
   it('repeats no refusal, and gives up in the end', async () => {

@@ -143,8 +143,8 @@ describe('identity / oidc / providers', () => {
       await keys?.current()
       return keys?.problem ?? ''
     }
-    match(await problemOf(elsewhere), /it calls itself "https:\/\/127\.0\.0\.1:\d+", and not "https:\/\/localhost:1"/)
-    match(await problemOf({ certificateAuthority: '' }), /authority that is not trusted here/)
+    match(await problemOf(elsewhere), /its issuer is "https:\/\/127\.0\.0\.1:\d+", not "https:\/\/localhost:1"/)
+    match(await problemOf({ certificateAuthority: '' }), /certificate authority is not trusted/)
     equal(
       await problemOf({
         discoveryURL: `https://localhost:${new URL(provider.url).port}/.well-known/oauth-authorization-server`,

@@ -49,11 +49,11 @@ describe('kubelet / images / archive-names', () => {
     await rejects(archiveNames(join(folder, 'text')), /has neither the index.json nor the manifest.json/)
     await rejects(
       archiveNames(writeImageArchive(folder, { 'index.json': index({ 'org.opencontainers.image.ref.name': '1' }) })),
-      /does not say what its image is called/,
+      /its image has no name/,
     )
     await rejects(
       archiveNames(writeImageArchive(folder, dockerManifest('--local'))),
-      /"--local" is not the name of an image/,
+      /"--local" is not a valid image name/,
     )
   })
 })

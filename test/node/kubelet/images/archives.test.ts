@@ -125,10 +125,7 @@ esac
       method: 'POST',
       body: Buffer.alloc(1_200_000),
     })
-    deepEqual(
-      [answer.status, await answer.text()],
-      [413, 'the archive has more than 1 MB, and the disk has no room for that'],
-    )
+    deepEqual([answer.status, await answer.text()], [413, 'the archive exceeds the 1 MB available on the disk'])
     server.close()
     deepEqual(left(), [])
   })

@@ -76,7 +76,7 @@ describe('kubelet / images', () => {
     await pass(29, 0)
     equal(results.length, 0)
     await pass(2, 0)
-    deepEqual(results.map((result) => !result.ok && result.message), ['nothing of the image has arrived for 30 minutes'])
+    deepEqual(results.map((result) => !result.ok && result.message), ['the pull has made no progress for 30 minutes'])
   })
   it('backs off after failures, twice as long each time', async () => {
     runtime.failures.set('pullImage', 'no route')
@@ -157,7 +157,7 @@ describe('kubelet / images', () => {
     it('an archive without the image is of no use, and the Pod says so', async () => {
       offered = { 'docker.io/library/other:1': 'b' }
       runtime.failures.set('pullImage', 'pull access denied')
-      equal(why(await ensure('app:1')), 'pull access denied; the image docker.io/library/app:1 of another peer is not taken: its archive does not have this image')
+      equal(why(await ensure('app:1')), 'pull access denied; could not fetch the image docker.io/library/app:1 from another node: its archive does not have this image')
     })
   })
   it('asks other peers again only after a while', async () => {

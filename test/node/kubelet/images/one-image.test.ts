@@ -64,7 +64,7 @@ describe('kubelet / images / one image', () => {
     writePeerArchive(archive, { [app]: 'a' }, { 'index.json': 'nothing' })
     await refused(/does not have this image/)
     writeFileSync(archive, '')
-    await refused(/no index\.json/)
+    await refused(/index\.json is missing/)
   })
   it('refuses whatever belongs to no image, or could be read in two ways', async () => {
     for (const name of ['blobs/index.json', 'blobs/sha256/../../index.json', './index.json', 'layer.tar']) {
@@ -80,16 +80,16 @@ describe('kubelet / images / one image', () => {
         archive,
         'oci-layout',
       ])
-      await refused(/belongs to no image/)
+      await refused(/not part of an image/)
     }
     // A blob behind the descriptions would be cut off.
     writePeerArchive(archive, { [app]: 'a' }, { [`blobs/sha256/${blobHash('c')}`]: 0 })
-    await refused(/behind the descriptions/)
+    await refused(/after the metadata/)
     writePeerArchive(archive, { [app]: 'a' }, { 'index.json': 'x'.repeat(2_000_000) })
-    await refused(/very long/)
+    await refused(/too large/)
     await rejects(
       keepOneImage(writeImageArchive(folder, { 'index.json': {} }), app),
-      (error) => peerImageRefused.is(error) && /another form/.test(error.details.reason),
+      (error) => peerImageRefused.is(error) && /unexpected format/.test(error.details.reason),
     )
   })
   it('refuses a name with a prefix, and a header with a wrong checksum', async () => {
@@ -97,9 +97,9 @@ describe('kubelet / images / one image', () => {
     const bytes = readFileSync(archive)
     new Header({ path: `${'a'.repeat(100)}/index.json`, type: 'File', size: 0 }).encode(bytes)
     writeFileSync(archive, bytes)
-    await refused(/belongs to no image/)
+    await refused(/not part of an image/)
     writeFileSync(archive, bytes.fill('x', 0, 1))
-    await refused(/another form/)
+    await refused(/unexpected format/)
   })
   it('reads sizes that have no room in a header, and no other properties', async () => {
     /** An archive whose blob has its size before it, as one of more than 8 GiB does. */
@@ -131,7 +131,7 @@ describe('kubelet / images / one image', () => {
     equal(JSON.parse(read('index.json')).manifests.length, 1)
     for (const text of ['9 size=1\n9 size=2\n', '19 path=index.json\n', '8 size=1\n']) {
       withProperties(text)
-      await refused(/belongs to no image/)
+      await refused(/not part of an image/)
     }
   })
 })

@@ -99,7 +99,7 @@ describe('kubelet / plugins / plugin watcher', () => {
     const unknown = await plugin('b.sock', info('b', { type: 'DRAPlugin' }))
     await eventually('both are refused', () => old.heard.length > 0 && unknown.heard.length > 0)
     match(old.heard[0] ?? '', /a is not registered: version 0\.3 is too old/)
-    match(unknown.heard[0] ?? '', /serves no plugins of the type "DRAPlugin"/)
+    match(unknown.heard[0] ?? '', /does not support plugins of the type "DRAPlugin"/)
     refusal = undefined
     await eventually('it is asked again', () => old.isRegistered)
   })

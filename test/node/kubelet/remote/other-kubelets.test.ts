@@ -74,7 +74,7 @@ describe('kubelet / remote / other kubelets', () => {
     listener = (_, response) => response.writeHead(500).end()
     await rejects(callKubelet('n1', at, { method: 'GET', path: '/', timeoutMs: 2_000 }), failure(/^status 500$/))
     listener = () => undefined
-    await rejects(callKubelet('n1', at, { method: 'GET', path: '/', timeoutMs: 30 }), failure(/no answer within 30 ms/))
+    await rejects(callKubelet('n1', at, { method: 'GET', path: '/', timeoutMs: 30 }), failure(/no response within 30 ms/))
     await rejects(callKubelet('n1', { ...at, serverName: 'n2' }, { method: 'GET', path: '/', timeoutMs: 2_000 }), failure(/n2|altnames/i))
   })
 
@@ -113,7 +113,7 @@ describe('kubelet / remote / other kubelets', () => {
       }
       more()
     }
-    await rejects(imageFromPeers(deps, 'web:1', join(folder, 'image.tar')), (error) => peerImageRefused.is(error) && /web:1 .* n1 sends more than 1 MB/.test(error.message))
+    await rejects(imageFromPeers(deps, 'web:1', join(folder, 'image.tar')), (error) => peerImageRefused.is(error) && /web:1 .* n1 sent more than the 1 MB/.test(error.message))
     equal(sent < 50_000_000, true)
     sent = 0
     equal(await packageFromPeers(deps, 'ab', join(folder, 'package')), false)

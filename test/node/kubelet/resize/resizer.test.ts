@@ -273,7 +273,7 @@ describe('kubelet / resize / resizer', () => {
     await bench.until(
       'the reason',
       'web',
-      (pod) => main(pod)?.state?.waiting?.message === 'the kernel does not set the limits of the Pod: ENOENT',
+      (pod) => main(pod)?.state?.waiting?.message === "the kernel rejected the Pod's limits: ENOENT",
     )
     equal(starts(), 0)
   })

@@ -136,7 +136,7 @@ describe('kubelet / server', () => {
     equal(await ask('/shoal/held-images'), '200 {"architecture":"arm64","images":[{"name":"web:1"}]}')
     equal(await ask('/shoal/image-part?name=web@1'), '200 ["index"]')
     equal(await ask('/shoal/image-part?name=web@1&layer=sha256:1'), '200 layer')
-    equal(await ask('/shoal/image-part?name=web@2'), '404 web@2 is not here')
+    equal(await ask('/shoal/image-part?name=web@2'), '404 this node does not have web@2')
     equal(await ask('/shoal/image-copy?name=web@2&from=cat', certificates.admin, ''), '200 {"kept":true}')
     equal(await ask('/shoal/image-copy?name=web@2&from=dog', certificates.admin, ''), '500 dog lacks web@2')
     match(await ask('/shoal/image-copy?name=web@2&from=cat'), /^405/)
@@ -205,7 +205,7 @@ describe('kubelet / server', () => {
   it('hands on a package of Shoal', async () => {
     writeFileSync(join(logs, 'package'), 'package')
     equal(await ask('/shoal/package?hash=ab'), '200 package')
-    equal(await ask('/shoal/package?hash=cd'), '404 this package is not here')
+    equal(await ask('/shoal/package?hash=cd'), '404 this node does not have the package')
     match(await ask('/shoal/package?hash=ab', certificates.user), /^403/)
   })
   it('says why there is no log', async () => {

@@ -68,6 +68,6 @@ describe('kubelet / server / targets', () => {
     await rejects(targets.stream(exec), /container not found \("main"\)/)
     runtime.containers.set('b', makeContainer({ id: 'b' }))
     equal(await targets.stream(exec), 'http://127.0.0.1:1/exec/b')
-    await rejects(targets.stream({ kind: 'portForward', namespace: 'default', pod: 'web', ports: [80] }), /the sandbox of pod "web" does not run/)
+    await rejects(targets.stream({ kind: 'portForward', namespace: 'default', pod: 'web', ports: [80] }), /the sandbox of pod "web" is not running/)
   })
 })

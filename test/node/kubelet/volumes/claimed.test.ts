@@ -79,7 +79,7 @@ describe('kubelet / volumes / claimed', () => {
   it('makes no empty folder for a volume that has a copy with data: the disk is another', async () => {
     const copy = { id: 'abcdef01', round: 1, at: '2026-01-01T00:00:00Z', bytes: 5, holder: 'n2', repository: '0123456789abcdef-1', damage: 'perhaps' }
     const lost = { ...made(), metadata: { name: 'pv', annotations: { ...ours, ...fillingFrom([copy]), 'shoal.dev/copied-at': copy.at } } }
-    await rejects(place(bound(), lost), /its folder .* is gone\. To go on from the copy of 2026-01-01T00:00:00Z: shoal volume recover default\/data/)
+    await rejects(place(bound(), lost), /its folder .* is gone\. To recover from the copy of 2026-01-01T00:00:00Z: shoal volume recover default\/data/)
     const undeleted = { ...lost, metadata: { name: 'pv', annotations: { ...lost.metadata.annotations, 'shoal.dev/undeleted': 'true' } } }
     await rejects(place(bound(), undeleted), /shoal volume recover/)
     equal(existsSync(join(folder, 'volumes', 'pv')), false)
@@ -87,7 +87,7 @@ describe('kubelet / volumes / claimed', () => {
 
   it('says what of the disk failed', async () => {
     writeFileSync(join(folder, 'volumes'), 'a file where a folder should be')
-    await rejects(place(bound(), made()), /cannot make its folder: (ENOTDIR|EEXIST)/)
+    await rejects(place(bound(), made()), /cannot create its folder: (ENOTDIR|EEXIST)/)
   })
 
   it('mounts nothing that is not the claim\'s, or not here, or on its way out', async () => {
@@ -95,7 +95,7 @@ describe('kubelet / volumes / claimed', () => {
     await rejects(place(makeClaim(), made()), /PVC "data" is not bound/)
     await rejects(place(bound(), undefined), /failed to fetch PV pv from API server/)
     await rejects(place(bound(), made({ claimRef: { ...ofClaim, uid: 'other' } })), /belongs to another claim/)
-    await rejects(place(bound(), made(), makePod(), makeNode('n2')), /node affinity names others/)
+    await rejects(place(bound(), made(), makePod(), makeNode('n2')), /node affinity does not match/)
     const ending = bound({ annotations: { 'pv.kubernetes.io/bind-completed': 'yes' }, deletionTimestamp: 'x' })
     await rejects(place(ending, made()), /can't start pod because PVC "data" is being deleted/)
     equal(await place(ending, made(), makePod({}, {}, { phase: 'Running' })), join(folder, 'volumes', 'pv'))

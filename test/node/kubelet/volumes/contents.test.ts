@@ -62,7 +62,7 @@ describe('kubelet / volumes / contents', () => {
   it('stay as they are when an archive is cut off, or none at all', async () => {
     const archive = await saved()
     for (const part of [archive.subarray(0, archive.length / 2), Buffer.from('no archive')]) {
-      await rejects(contents.replace('pvc-1', Readable.from([part])), /the volume is as it was: tar/)
+      await rejects(contents.replace('pvc-1', Readable.from([part])), /the volume was not changed: tar/)
     }
     deepEqual([readFileSync(join(folder, 'pvc-1/data'), 'utf8'), readdirSync(folder)], ['good', ['.instants', 'pvc-1']])
   })
@@ -70,7 +70,8 @@ describe('kubelet / volumes / contents', () => {
     writeFileSync(join(root, 'zeros'), Buffer.alloc(1024))
     const whole = execFileSync('tar', ['-C', root, '-c', 'zeros'])
     const restore = (tar: Buffer): Promise<void> => contents.replace('pvc-1', Readable.from([gzipSync(tar)]))
-    for (const size of [0, 100, 512, 1024, 1536, 1600]) await rejects(restore(whole.subarray(0, size)), /is as it was/)
+    for (const size of [0, 100, 512, 1024, 1536, 1600])
+      await rejects(restore(whole.subarray(0, size)), /was not changed/)
     await rejects(restore(execFileSync('tar', ['-c', '-T', '/dev/null'])), /the archive has no entries/)
     deepEqual(readdirSync(join(folder, 'pvc-1')), ['data'])
     await restore(whole)
@@ -94,9 +95,8 @@ describe('kubelet / volumes / contents', () => {
     await rejects(contents.replace('pvc-1', Readable.from([])), /a Pod uses the volume pvc-1/)
   })
   it('are only those of volumes', async () => {
-    await rejects(contents.archive('pvc-2'), /there is no volume pvc-2 on this machine/)
-    for (const name of ['../etc', '.new-pvc-1', ''])
-      await rejects(contents.archive(name), /is not the name of a volume/)
+    await rejects(contents.archive('pvc-2'), /there is no volume pvc-2 on this node/)
+    for (const name of ['../etc', '.new-pvc-1', '']) await rejects(contents.archive(name), /is not a valid volume name/)
   })
   it('are whole after a daemon was killed at any step', async () => {
     // Unpacked, and the old one moved away.

@@ -32,7 +32,7 @@ describe('kubelet / volumes / disk format', () => {
   })
   it('formats nothing that has something on it, or cannot be read', async () => {
     execFileSync('mke2fs', ['-q', '-t', 'ext3', disk])
-    await rejects(ensure(), /it has ext3 on it, and the volume asks for ext4: nothing is formatted that is not empty/)
+    await rejects(ensure(), /it contains ext3, but the volume requests ext4; only empty devices are formatted/)
     equal(typeNow(), 'ext3')
     const table = Buffer.alloc(512)
     table.writeUInt8(0x83, 450)

@@ -74,7 +74,7 @@ describe('kubelet / volumes / group ownership', () => {
     try {
       // More than this process has threads for files.
       const hanging = Array.from({ length: 5 }, () =>
-        rejects(giveToGroup(folder, 1234, false, 1_000), /nothing in it has answered for 1 s/),
+        rejects(giveToGroup(folder, 1234, false, 1_000), /no response for 1 s/),
       )
       equal(typeof (await readFile('/proc/uptime', 'utf8')), 'string')
       await Promise.all(hanging)

@@ -52,7 +52,7 @@ describe('kubelet / volumes / guarded paths', () => {
     const hung = join(folder, 'hung')
     mkdirSync(hung)
     const release = await hungMount(hung)
-    const silent = /does not answer within 0.3 s/
+    const silent = /no response within 0.3 s/
     try {
       await Promise.all([
         // More than this process has threads for what may hang.
@@ -60,7 +60,7 @@ describe('kubelet / volumes / guarded paths', () => {
         rejects(roomAt(hung, 300), silent),
         rejects(
           mountSubPath(hung, 'part', join(folder, 'target'), { mount: 'v', container: 'main' }, 300),
-          /no answer within 0.3 s/,
+          /no response within 0.3 s/,
         ),
       ])
     } finally {

@@ -98,10 +98,10 @@ describe('kubelet / volumes / iscsi', () => {
       { iqn: 'iqn.2000-01.a:../../b' },
       { iqn: 'iqn\niqn.2000-01.a:b' },
     ]) {
-      await rejects(setUp('one', more), /is not the name of a target, a portal or an interface/)
+      await rejects(setUp('one', more), /is not a valid target, portal or interface name/)
     }
     for (const fsType of ['/../../tmp/x', 'ext4,nfs', 'fuse.sh', '-v'])
-      await rejects(setUp('one', { fsType }), /is not the name of a file system/)
+      await rejects(setUp('one', { fsType }), /is not a file system type/)
     equal(existsSync(join(folder, 'pods/one')), false)
     api.put('/api/v1/namespaces/default/secrets', {
       metadata: { name: 'chap' },

@@ -94,7 +94,7 @@ describe('kubelet / volumes / nfs', () => {
     const failed = await Promise.resolve(kind.setUp({ pod: makePod(), volume }, context())).then(() => '', String)
     match(
       failed,
-      /MountVolume.SetUp failed for volume "v" : cannot mount nas:\/data: (mount.nfs: Connection refused|this machine has no mount.nfs: install it there \(apt install nfs-common\))$/,
+      /MountVolume.SetUp failed for volume "v" : cannot mount nas:\/data: (mount.nfs: Connection refused|this node has no mount.nfs: install it there \(apt install nfs-common\))$/,
     )
   })
   it('ends an attempt that hangs when its Pod is deleted', async () => {

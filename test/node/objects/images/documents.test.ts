@@ -41,14 +41,14 @@ describe('objects / images / documents', () => {
 
   const refusals: readonly (readonly [string, readonly string[], RegExp])[] = [
     ['nothing', [], /lacks the document/],
-    ['a text that is no JSON', ['{'], /no JSON object/],
+    ['a text that is no JSON', ['{'], /not a JSON object/],
     ['an empty index', ['{}'], /1 to 8 manifests/],
     ['a missing configuration', documents().slice(0, 2), /lacks the document/],
     ['a wrong size', documents({ entry: { size: 1 } }), /lacks the document/],
     [
       'the configuration of another image',
       documents({ config: { rootfs: { diff_ids: [`sha256:${'b'.repeat(64)}`] } } }),
-      /other layers/,
+      /different layers/,
     ],
     [
       'a compressed layer',
@@ -58,7 +58,7 @@ describe('objects / images / documents', () => {
     ['a path for a digest', documents({ layers: [{ ...layer, digest: 'sha256:../../state' }] }), /no SHA-256 digest/],
     ['too many layers', documents({ layers: Array.from({ length: variantLayers + 1 }, () => layer) }), /128 layers/],
     ['another system', documents({ config: { os: 'windows' } }), /not for Linux/],
-    ['two processors for one manifest', documents({ config: { architecture: 'amd64' } }), /another processor/],
+    ['two processors for one manifest', documents({ config: { architecture: 'amd64' } }), /different architectures/],
     ['a very long description', ['x'.repeat(imageDocumentsChars + 1)], /more than 1048576 characters/],
   ]
   for (const [what, texts, reason] of refusals) {

@@ -73,7 +73,7 @@ describe('peer / joining / a copied key', function () {
       'it ends',
       () =>
         heard(
-          /^failed .*another machine, at 127\.0\.0\.1, lives with the key of this peer, so (ant|bee) refused this one/,
+          /^failed .*another machine, at 127\.0\.0\.1, is using this node's key, so (ant|bee) refused the connection/,
         ),
       20_000,
     )
@@ -97,7 +97,7 @@ describe('peer / joining / a copied key', function () {
       ),
       false,
     )
-    assert.ok(heard(/could not join anew.*another machine, at 127\.0\.0\.1, lives with the key of this peer/))
+    assert.ok(heard(/could not join anew.*another machine, at 127\.0\.0\.1, is using this node's key/))
     await lives()
   })
 

@@ -88,7 +88,7 @@ describe('peer / join anew', function () {
   it('lets in nobody who has not the old key, and asked twice it answers twice', async () => {
     const stranger = await createPeerKey()
     const [key, old] = [await createPeerKey(), idOf('cat')]
-    await assert.rejects(askToJoin(key, passOf('cat', { sign: (words) => stranger.sign(words) }), { ...terms, name: 'cat' }, clock), (error: unknown) => joinRefused.is(error) && /does not prove/.test(error.message))
+    await assert.rejects(askToJoin(key, passOf('cat', { sign: (words) => stranger.sign(words) }), { ...terms, name: 'cat' }, clock), (error: unknown) => joinRefused.is(error) && /could not be verified/.test(error.message))
     await assert.rejects(askToJoin(key, passOf('cat', { incarnation: 7 }), { ...terms, name: 'cat' }, clock), (error: unknown) => joinRefused.is(error) && /incarnation 1/.test(error.message))
     assert.deepEqual(named('cat'), [old])
     await cluster.kill('cat')
@@ -129,7 +129,7 @@ describe('peer / join anew', function () {
     // Nobody lives with the old id while it is asked; the answer gets lost.
     await askToJoin(key, pass, { ...terms, name: 'bee' }, clock)
     await cluster.start('bee')
-    await eventually('it says so', () => said.some((line) => line.includes('has a new id in the place of')))
+    await eventually('it says so', () => said.some((line) => line.includes('has replaced its ID')))
     await cluster.abandon('bee')
     assert.equal(cluster.directory('bee').logIsGone(), true)
     assert.equal(await anew('bee'), true)
@@ -152,7 +152,7 @@ describe('peer / join anew', function () {
     const { store, peer } = cluster.get('ant')
     await removePeer({ store, clock, commit: peer.agreed.commit.bind(peer.agreed), voters: () => peer.voters() }, 'cat')
     assert.equal(await anew('cat'), false)
-    assert.match(said.at(-1) ?? '', /is no member of the cluster, so nothing can join anew in its place/)
+    assert.match(said.at(-1) ?? '', /is not a member of the cluster, so it cannot rejoin/)
     assert.equal(cluster.directory('cat').spareKey(), undefined)
     assert.equal(idOf('cat'), old)
     assert.equal(cluster.directory('cat').goesAnew(), false)

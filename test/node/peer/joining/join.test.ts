@@ -201,7 +201,7 @@ describe('peer / join, many at once', function () {
     const ending = new AbortController()
     const options = { ...optionsOf('fox', waited), waits: (why: string) => { waited.push(why); ending.abort() }, signal: ending.signal }
     await assert.rejects(joinCluster(cluster.directory('fox'), text, options, clock), noAgreement.is)
-    assert.match(waited[0] ?? '', /does not answer as a peer/)
+    assert.match(waited[0] ?? '', /does not respond as a Shoal node/)
     for (const socket of connections) socket.destroy()
     silent.close()
   })

@@ -163,7 +163,7 @@ describe('peer / meeting', () => {
     const before = directory.read().file
     await stage.come('stranger')
     await eventually('a refusal', () => stage.failures.get('stranger'))
-    match(String(stage.failures.get('stranger')), /belongs to a peer of cluster .*, but the meeting place .* is that of cluster/)
+    match(String(stage.failures.get('stranger')), /belongs to cluster .*, but the meeting place .* belongs to cluster/)
     deepEqual(directory.read().file, before)
     equal(stage.place.peers(stage.cluster('a')).length, 1)
   })

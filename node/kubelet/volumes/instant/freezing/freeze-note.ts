@@ -27,7 +27,7 @@ export class FreezeNote {
     writeFileSync(this.#file, '')
     this.#standby = new Dialogue({ file: 'bash', args: [script, this.#file, String(mostMs / 1000)], mark: /\.\n$/ })
     const { kind, text } = await this.#standby.ask('\n')
-    if (kind !== 'answer') throw pathFailed.make({ path: script, reason: `it does not start: ${text.trim()}` })
+    if (kind !== 'answer') throw pathFailed.make({ path: script, reason: `it did not start: ${text.trim()}` })
   }
 
   /** A control group will be frozen that thaws when `word` is written into `file`. */

@@ -123,7 +123,7 @@ export class Freezer {
     await unlessAborted(Promise.allSettled(this.#starts), patience)
     signal.throwIfAborted()
     if (patience.aborted)
-      throw noInstant.make({ volume, obstacle: 'other', reason: 'a container on its machine is still being started' })
+      throw noInstant.make({ volume, obstacle: 'other', reason: 'a container on its node is still starting' })
   }
 
   async #hold({ pods, interruption }: Freeze, { volume, run, signal: given }: FrozenWork): Promise<Standstill> {
@@ -131,8 +131,8 @@ export class Freezer {
     const signal = AbortSignal.any([given, interruption.signal, late])
     const thawedEarly = (cause?: unknown): Error => {
       const reason = late.aborted
-        ? `its Pods were thawed after ${this.#mostMs / 1000} s, before it was done: keep so large a volume on btrfs`
-        : 'its Pods had to be thawed before it was done'
+        ? `its Pods were thawed after ${this.#mostMs / 1000} s, before the copy finished: use btrfs for a volume of this size`
+        : 'its Pods had to be thawed before the copy finished'
       return noInstant.make({ volume, obstacle: late.aborted ? 'time' : 'other', reason }, cause)
     }
     let [startMs, atMs] = [0, 0]

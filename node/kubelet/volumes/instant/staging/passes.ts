@@ -129,7 +129,7 @@ export class Passes {
     const plan = this.#plan()
     const copied = this.#copyContent(plan, (path, { size }) => size < cloneLeastBytes || this.#compared.has(path))
     if (copied.length < plan.changed.length)
-      throw this.#refusal('other', 'something other than its Pods moves files in it')
+      throw this.#refusal('other', 'a process outside its Pods is moving files in it')
     const failure = copyRest(copied)
     if (failure !== undefined) throw this.#refusal('other', `rsync failed: ${failure}`)
   }
@@ -223,7 +223,7 @@ export class Passes {
       if (before === undefined) inodes += share
     }
     const { bsize, bavail, blocks, ffree, files } = statfsSync('.')
-    const remedy = `${spareDiskShare * 100} % of it stay free: make room, or keep volumes on btrfs or XFS, which need no second copy`
+    const remedy = `${spareDiskShare * 100} % of it is reserved: free some space, or keep volumes on btrfs or XFS, which need no second copy`
     if (bytes > allowedBytes()) {
       const [needed, free] = [Math.ceil(bytes / mebibyte), Math.floor((bavail * bsize) / mebibyte)]
       const reason = `its staging folder needs ${needed} MiB more, the disk has ${free} MiB, and ${remedy}`
@@ -238,7 +238,7 @@ export class Passes {
     if (files > 0 && inodes > allowance(ffree, files)) {
       throw this.#refusal(
         'room',
-        `its staging folder needs ${Math.ceil(inodes)} inodes more, the disk has ${ffree}, and ${remedy}`,
+        `its staging folder needs ${Math.ceil(inodes)} more inodes, the disk has ${ffree}, and ${remedy}`,
       )
     }
   }

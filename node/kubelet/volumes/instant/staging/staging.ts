@@ -37,7 +37,7 @@ export async function checkRsync(volume: string): Promise<void> {
     throw noInstant.make({
       volume,
       obstacle: 'program',
-      reason: 'this machine has no rsync: install it there (apt install rsync)',
+      reason: 'this node has no rsync: install it there (apt install rsync)',
     })
 }
 
@@ -80,7 +80,7 @@ export class Staging {
       }
       const tookMs = listMs + copyMs
       if (tookMs <= freezeMostMs) return false
-      const reason = `its Pods would stand still for ${Math.round(tookMs / 1000)} s, and ${freezeMostMs / 1000} s are the most: keep so large a volume on btrfs`
+      const reason = `its Pods would be frozen for ${Math.round(tookMs / 1000)} s, and the limit is ${freezeMostMs / 1000} s: use btrfs for a volume of this size`
       throw this.#refusal('time', reason)
     }
   }
@@ -102,7 +102,7 @@ export class Staging {
   async #ask(step: Step, signal: AbortSignal): Promise<Answer> {
     const { kind, text } = await this.#program.ask(`${step}\n`, undefined, signal)
     if (kind !== 'answer')
-      throw this.#refusal('other', text.trim().slice(-saidMostChars) || 'the program that copies it was ended')
+      throw this.#refusal('other', text.trim().slice(-saidMostChars) || 'the copy process was killed')
     const answer: Answer = JSON.parse(text.slice(text.lastIndexOf('\n')))
     if (answer.refusal !== undefined) throw noInstant.make(answer.refusal)
     return answer

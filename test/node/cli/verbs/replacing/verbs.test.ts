@@ -85,7 +85,7 @@ describe('cli / verbs / replacing', () => {
     match((await shoal('volume', 'copies', claim)).said, new RegExp(`${id} .* of ${old}[^]*SET ASIDE[^]*${old} `))
     match(
       (await shoal('volume', 'discard', world.volume().metadata.name ?? '', '--yes')).said,
-      /is no volume that is set aside/,
+      /is not a set-aside volume/,
     )
     equal((await shoal('volume', 'discard', old, '--yes')).status, 0)
     equal((await shoal('volume', 'list')).said.includes(old), false)
@@ -108,16 +108,16 @@ describe('cli / verbs / replacing', () => {
   it('what cannot be is refused with its reason, and nothing is asked for', async () => {
     await begin()
     const cases: readonly (readonly [readonly string[], RegExp])[] = [
-      [['recover', claim, '--yes'], /has no copy that is whole/],
+      [['recover', claim, '--yes'], /has no complete copy/],
       [['recover', claim, '--from', 'abc'], /abc is neither a copy of default\/data-db-0 nor/],
       [['move', 'data-db-0'], /expected <namespace>\/<claim>/],
       [['move', 'default/other'], /there is no claim default\/other/],
-      [['move', claim, '--to', 'x'], /there is no peer x that could get the volume; there are a, b, c/],
+      [['move', claim, '--to', 'x'], /there is no node x that can receive the volume; available nodes: a, b, c/],
       [['cancel', claim], /neither moving nor coming back/],
     ]
     for (const [args, reason] of cases) match((await shoal('volume', ...args)).said, reason)
     table.write(putJson(featureLevelKey, 7))
-    match((await shoal('volume', 'move', claim)).said, /not all peers run a Shoal that can move volumes/)
+    match((await shoal('volume', 'move', claim)).said, /a version of Shoal that cannot move volumes/)
     equal(world.progress(), undefined)
   })
 
@@ -165,7 +165,7 @@ describe('cli / verbs / replacing', () => {
     deepEqual([refused.status, hasLeft], [1, false])
     match(
       refused.said,
-      /the peer stays in the cluster[^]*default\/data-db-0: The volume stays on a: . gets no copy of it \(its disk is full\)/,
+      /the node stays in the cluster[^]*default\/data-db-0: The volume stays on a: . gets no copy of it \(its disk is full\)/,
     )
     world.full.clear()
     deepEqual([(await shoal('leave')).status, hasLeft, homeOf(world.volume()) === 'a'], [0, true, false])

@@ -82,10 +82,10 @@ describe('kubelet / volumes / csi / drivers', () => {
     }
     match(
       await refused({ versions: ['0.3.0'] }),
-      /bad\.csi is not registered: it speaks CSI 0\.3\.0, and this kubelet 1\.x/,
+      /bad\.csi is not registered: it supports CSI 0\.3\.0, but this kubelet needs 1\.x/,
     )
     match(await refused({ topology: { zone: 'west' } }), /in zone=west, but the Node's label says east/)
-    match(await refused({ nodeId: '' }), /does not say how it calls this machine/)
+    match(await refused({ nodeId: '' }), /did not report a node ID/)
     deepEqual(
       entries()?.map(({ name }) => name),
       ['test.csi'],

@@ -177,7 +177,7 @@ describe('kubelet / volumes / csi / faults', () => {
     const pod = bench.podOf('a', 'v1')
     await rejects(
       bench.look(pod),
-      /says that the volume is ready, but nothing is mounted at .*mountPropagation Bidirectional/,
+      /reports that the volume is ready, but nothing is mounted at .*mountPropagation Bidirectional/,
     )
     await bench.delete(pod)
     match(bench.calls.join(), /NodeUnpublishVolume/)

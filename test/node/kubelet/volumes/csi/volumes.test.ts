@@ -228,7 +228,7 @@ describe('kubelet / volumes / csi / volumes', () => {
   it('stops waiting for an attachment when the driver declares that it needs none', async () => {
     bench = await CsiBench.start({}, {})
     bench.addVolume('v1')
-    await failsWith('a', /not attached to this machine yet/)
+    await failsWith('a', /not attached to this node yet/)
     bench.api.change(driverPath, (driver: CSIDriver) => ({ ...driver, spec: { attachRequired: false } }))
     await bench.setUp(bench.podOf('a', 'v1'))
     await eventually('the attachment is released', () => bench.node?.status?.volumesInUse === undefined)
@@ -291,7 +291,7 @@ describe('kubelet / volumes / csi / volumes', () => {
     bench = await CsiBench.start({ needsAttachment: true }, {})
     bench.addVolume('v1')
     const pod = bench.podOf('a', 'v1')
-    await rejects(bench.look(pod), /the volume is not attached to this machine yet/)
+    await rejects(bench.look(pod), /the volume is not attached to this node yet/)
     deepEqual(bench.node?.status?.volumesInUse, ['kubernetes.io/csi/test.csi^v1'])
     const name = 'csi-' + createHash('sha256').update('v1test.csin1').digest('hex')
     bench.api.put('/apis/storage.k8s.io/v1/volumeattachments', {
@@ -299,7 +299,7 @@ describe('kubelet / volumes / csi / volumes', () => {
       spec: { attacher: 'test.csi', nodeName: 'n1', source: {} },
       status: { attached: false, attachError: { message: 'no slot' } },
     } as never)
-    await rejects(bench.look(pod), /cannot be attached to this machine: no slot/)
+    await rejects(bench.look(pod), /cannot be attached to this node: no slot/)
     bench.driver.store.attach('v1', 'node-1', true)
     bench.api.change(`/apis/storage.k8s.io/v1/volumeattachments/${name}`, (one: object) => ({
       ...one,

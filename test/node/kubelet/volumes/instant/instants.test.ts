@@ -126,7 +126,7 @@ line'; mkdir -m 2750 sub; echo 1 > sub/owned; chown 7:8 sub/owned; chmod 4711 su
     writeFileSync(join(volume, 'large'), Buffer.alloc(4.5 * 1024 * 1024, 1))
     await rejects(
       seen(namesIn),
-      /its staging folder needs 5 MiB more, the disk has 5 MiB, and 15 % of it stay free: make room/,
+      /its staging folder needs 5 MiB more, the disk has 5 MiB, and 15 % of it is reserved: free some space/,
     )
     deepEqual(kept(), [])
     equal(await seen((instant) => instant, { acceptsLive: true }), volume)
@@ -159,7 +159,7 @@ line'; mkdir -m 2750 sub; echo 1 > sub/owned; chown 7:8 sub/owned; chmod 4711 su
     for (const program of ['cp', 'rm', 'sync']) symlinkSync(`/bin/${program}`, join(folder, 'bin', program))
     process.env['PATH'] = join(folder, 'bin')
     writeFileSync(join(volume, 'data'), '')
-    await rejects(seen(namesIn), /this machine has no rsync: install it there \(apt install rsync\)/)
+    await rejects(seen(namesIn), /this node has no rsync: install it there \(apt install rsync\)/)
     await bench.instants.copyTo('v', join(bench.volumesDirectory, 'snapshot'))
     deepEqual([existsSync(join(bench.volumesDirectory, 'snapshot/data')), bench.events.length], [true, 1])
   })
@@ -178,9 +178,9 @@ line'; mkdir -m 2750 sub; echo 1 > sub/owned; chown 7:8 sub/owned; chmod 4711 su
     symlinkSync(volume, join(bench.volumesDirectory, 'link'))
     await rejects(
       bench.instants.use('link', {}, () => Promise.resolve()),
-      /it is no folder/,
+      /it is not a folder/,
     )
     for (const name of ['../v', '.instants', '', '-v'])
-      await rejects(bench.instants.copyTo(name, join(folder, 'copy')), /not the name of a volume/)
+      await rejects(bench.instants.copyTo(name, join(folder, 'copy')), /volume name is invalid/)
   })
 })

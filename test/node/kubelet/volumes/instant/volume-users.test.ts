@@ -65,7 +65,7 @@ describe('kubelet / volumes / instant / volume users', () => {
     })
     syncBuiltinESMExports()
     try {
-      await rejects(isAwaited({ path: own.folder }), /does not stop/)
+      await rejects(isAwaited({ path: own.folder }), /has not stopped/)
     } finally {
       mock.reset()
       syncBuiltinESMExports()

@@ -66,7 +66,7 @@ describe('kubelet / volumes / instant / freezing / freezer', () => {
         freezer.release('pod')
         return untilAborted(signal)
       }),
-      /its Pods had to be thawed before it was done/,
+      /its Pods had to be thawed before the copy finished/,
     )
     await rejects(
       frozen(() => Promise.resolve(void execFileSync(join(room, 'thaw.sh'), [join(folder, 'frozen')]))),
