@@ -3,7 +3,7 @@ import type { AvailabilityReport } from './availability.ts'
 import type { PeerRole } from '../../protocol/base/roles.ts'
 import type { NatKind, PathKind } from '../../protocol/paths/types.ts'
 import type { ClusterNetwork } from './cluster-network.ts'
-import type { FindingLine, ReportedFinding } from './findings.ts'
+import type { FindingLine, ReportedFinding } from './findings/finding.ts'
 import type { TrialRestore, VolumesStatus } from './volume-status.ts'
 
 /** One peer as `shoal status` shows it. */

@@ -5,7 +5,7 @@ import { AssertionError } from '../../protocol/base/assert.ts'
 import { type BackOffLimits, retryWaitMs } from './back-off.ts'
 import type { Clock, Timer } from './clock.ts'
 import type { LogFields, Logger } from './logger.ts'
-import { outputMarks } from './output-marks.ts'
+import { outputMarks } from './findings/output-marks.ts'
 
 /** An API object, as far as an event must name it. */
 export interface NamedObject {

@@ -1,7 +1,7 @@
 // What `shoal doctor` says of unexpected exceptions: this daemon's from its memory, those of others from their events.
 import { messageOf } from '../base/errors.ts'
 import { exceptionReason, exceptionRemedy, exceptionShownMs, oneLine } from '../base/exceptions.ts'
-import { onNodes, reported, type ReportedFinding, warning } from '../base/findings.ts'
+import { onNodes, reported, type ReportedFinding, warning } from '../base/findings/finding.ts'
 import type { Client } from '../client/client.ts'
 import { events } from '../client/resource-types.ts'
 import { recentExceptions } from '../telemetry/exception-log.ts'

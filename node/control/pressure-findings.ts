@@ -1,5 +1,5 @@
 // What `shoal doctor` says of machines that are short of memory, disk space or process ids. Pure.
-import { onNodes, type ReportedFinding } from '../base/findings.ts'
+import { onNodes, type ReportedFinding } from '../base/findings/finding.ts'
 import type { Node } from '../objects/generated/core-v1.ts'
 import { shortagesOf } from '../objects/pods/node-shortages.ts'
 

@@ -1,6 +1,6 @@
 // Adds the machines' programs to the report of `shoal doctor`: their versions, and what follows from old ones.
 import type { DoctorReport } from '../base/control.ts'
-import { onNodes, type ReportedFinding, warning } from '../base/findings.ts'
+import { onNodes, type ReportedFinding, warning } from '../base/findings/finding.ts'
 import { portableFormat, repositoriesOf } from '../copies/api.ts'
 import type { Node, PersistentVolume } from '../objects/generated/core-v1.ts'
 import { programFindings, someNames } from '../programs/model/findings.ts'

@@ -1,7 +1,7 @@
 // What `shoal status` shows, put together from the agreed table of peers, soft membership and the engine's own status.
 import type { ClusterStatus, PeerStatus } from '../base/control.ts'
 import { timestamp } from '../base/clock.ts'
-import { broken, note, type Observation, onNodes, warning } from '../base/findings.ts'
+import { broken, note, type Observation, onNodes, warning } from '../base/findings/finding.ts'
 import type { MemberView } from '../base/views.ts'
 import { isFollower } from '../../protocol/base/roles.ts'
 import type { EngineStatus, PeerRecord } from '../../protocol/engine/types.ts'

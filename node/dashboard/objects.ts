@@ -1,6 +1,6 @@
 // The shapes of API objects as far as the dashboard looks at them. Everything that a server may leave out is optional.
 // Types only, and names of kinds with their paths; what the fields mean is in the Kubernetes API reference.
-import type { ReportedFinding } from '../base/findings.ts'
+import type { ReportedFinding } from '../base/findings/finding.ts'
 
 export interface Meta {
   readonly name: string

@@ -2,7 +2,7 @@
 // other machines that the peers themselves do not need and so do not miss. Each is tried by a connection; one that
 // nobody takes is closed on the way.
 import { connect } from 'node:net'
-import { about, broken, type Observation, onNodes, type ReportedFinding } from '../base/findings.ts'
+import { about, broken, type Observation, onNodes, type ReportedFinding } from '../base/findings/finding.ts'
 import type { Node } from '../objects/generated/core-v1.ts'
 import type { EndpointSlice } from '../objects/generated/discovery-v1.ts'
 import { internalAddress } from '../objects/node-address.ts'

@@ -2,7 +2,7 @@
 import { statfs } from 'node:fs/promises'
 import type { Clock } from '../base/clock.ts'
 import { reportException } from '../base/exceptions.ts'
-import type { Finding } from '../base/findings.ts'
+import type { Finding } from '../base/findings/finding.ts'
 import { fromDoctor } from './model/node-problems.ts'
 import { diskProblems, type Problem } from './model/problem.ts'
 import type { ClusterView } from './types.ts'

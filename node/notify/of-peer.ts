@@ -2,7 +2,7 @@
 // explanations are loaded only by the peer that reports, and the code that sends with the first message.
 import type { PeerId } from '../../protocol/base/ids.ts'
 import type { PeerRecord } from '../../protocol/engine/types.ts'
-import type { Finding } from '../base/findings.ts'
+import type { Finding } from '../base/findings/finding.ts'
 import type { Startable } from '../base/lifecycle.ts'
 import type { Logger } from '../base/logger.ts'
 import type { ControlRoutes } from '../control/control-server.ts'

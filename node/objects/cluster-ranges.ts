@@ -12,7 +12,7 @@ import {
   type PortRange,
 } from '../base/cluster-network.ts'
 import type { ShoalError } from '../base/errors.ts'
-import { about, broken, type Observation, reported } from '../base/findings.ts'
+import { about, broken, type Observation, reported } from '../base/findings/finding.ts'
 import { type AddressRange, addressRange, addressText, overlaps, plainNetwork } from './address-ranges.ts'
 import { networkSettingInvalid, rangeOverlaps, rangesCollide } from './errors.ts'
 

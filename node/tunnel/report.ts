@@ -5,7 +5,7 @@ import { endpointText, isPublic } from '../../protocol/paths/endpoints.ts'
 import { fullMeshMost, safeMtu } from '../../protocol/paths/limits.ts'
 import { type Endpoint, type NatKind, natKinds, pathKinds } from '../../protocol/paths/types.ts'
 import { fieldOf, type PairStatus, type PathsReport } from '../base/control.ts'
-import { broken, type Observation, onNodes, type ReportedFinding, warning } from '../base/findings.ts'
+import { broken, type Observation, onNodes, type ReportedFinding, warning } from '../base/findings/finding.ts'
 import { overheadBytes, viewMostBytes } from './limits.ts'
 import type { PathView, TunnelView } from './types.ts'
 

@@ -1,7 +1,7 @@
 // What an explanation is made of: causes, each with its remedy, and behind a cause the answers about the objects that
 // it leads to. Pure data, which the command prints and the dashboard draws.
-import type { FindingCode } from '../base/finding-codes.ts'
-import type { Finding, Named, Severity } from '../base/findings.ts'
+import type { FindingCode } from '../base/findings/codes.ts'
+import type { Finding, Named, Severity } from '../base/findings/finding.ts'
 import type { Cause as OwnCause } from '../objects/pods/why.ts'
 import type { Item, Kind } from './kinds.ts'
 

@@ -1,5 +1,5 @@
 // The link from a rule of an Ingress or a route to its Service, and what peers have reported of serving either. Pure.
-import { broken, note } from '../base/findings.ts'
+import { broken, note } from '../base/findings/finding.ts'
 import type { IngressServiceBackend } from '../objects/generated/networking-v1.ts'
 import { portOf } from '../objects/services/ingress-class.ts'
 import { hasLasted, isWell, leadingTo } from './answer.ts'

@@ -1,6 +1,6 @@
 // Why a volume claim cannot be used: its class, its volume, the Node that has the volume, or the Pods that keep it from
 // going; and what is wrong with its copies. Pure.
-import { broken, note, waiting } from '../base/findings.ts'
+import { broken, note, waiting } from '../base/findings/finding.ts'
 import type { PersistentVolumeClaim, Pod } from '../objects/generated/core-v1.ts'
 import type { StorageClass } from '../objects/generated/storage-v1.ts'
 import { isPodTerminal } from '../objects/pods/lifecycle.ts'

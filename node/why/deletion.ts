@@ -1,6 +1,6 @@
 // Why an object that was deleted is still there: its finalizers, who takes each off, and how to do without them. Pure.
 // Source: Kubernetes documentation, "Finalizers".
-import { broken, waiting } from '../base/findings.ts'
+import { broken, waiting } from '../base/findings/finding.ts'
 import { cleanupFinalizer, foregroundFinalizer, orphanFinalizer } from '../objects/finalizers.ts'
 import { claimProtection, folderFinalizer, volumeProtection } from '../objects/volumes/annotations.ts'
 import { hasLasted, subjectOf } from './answer.ts'

@@ -1,6 +1,6 @@
 // The objects on which a daemon's loop has recently thrown an unexpected exception, from their events. Pure.
 import { exceptionReason, exceptionRemedy, exceptionShownMs, oneLine } from '../base/exceptions.ts'
-import { broken } from '../base/findings.ts'
+import { broken } from '../base/findings/finding.ts'
 import type { Event } from '../objects/generated/core-v1.ts'
 import { type Answer, type Cause, hasLasted, type Subject } from './answer.ts'
 import { type Item, type Kind, kinds } from './kinds.ts'

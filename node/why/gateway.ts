@@ -1,7 +1,7 @@
 // Why a Gateway or one of its routes is not served. Gateway API has controllers write that into the status, so it is
 // read there: that holds for Gateways of other controllers too. Certificates and the Services behind the rules are
 // added. Pure.
-import { broken, note, waiting } from '../base/findings.ts'
+import { broken, note, waiting } from '../base/findings/finding.ts'
 import { commonHosts } from '../ingress/model/gateway/hostnames.ts'
 import { admitsNamespace, ownGatewayClass } from '../ingress/model/gateway/names.ts'
 import type { Gateway, Listener, ListenerSet, ParentReference } from '../ingress/model/gateway/types.ts'

@@ -1,7 +1,7 @@
 // Why an Ingress is not served: its class, its hosts, its certificates, its annotations, and the Services behind its
 // rules. What the proxy makes of these is decided in node/ingress/model/ingress and node/ingress/model/hosts, and only
 // put into words here. Pure.
-import { broken, note, waiting } from '../base/findings.ts'
+import { broken, note, waiting } from '../base/findings/finding.ts'
 import type { Ingress, IngressBackend } from '../objects/generated/networking-v1.ts'
 import { hostClaims } from '../ingress/model/hosts/all-claims.ts'
 import { claimsOfIngress, sharedHostsAnnotation } from '../ingress/model/hosts/ingress-claims.ts'

@@ -1,7 +1,7 @@
 // What is in trouble in a namespace, or which objects keep one from being deleted; and the same of the whole cluster.
 // Pure.
 // Source: Kubernetes API reference, NamespaceStatus: its conditions name kinds and finalizers, but no objects.
-import { broken, waiting } from '../base/findings.ts'
+import { broken, waiting } from '../base/findings/finding.ts'
 import type { Namespace } from '../objects/generated/core-v1.ts'
 import { hasLasted, leadingTo, subjectOf } from './answer.ts'
 import type { Answer, Cause } from './answer.ts'

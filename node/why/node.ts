@@ -1,5 +1,5 @@
 // Why a Node does not take Pods, or does not run them. Pure. Source: Kubernetes documentation, "Node Status".
-import { broken, note } from '../base/findings.ts'
+import { broken, note } from '../base/findings/finding.ts'
 import type { Node } from '../objects/generated/core-v1.ts'
 import { isPodTerminal } from '../objects/pods/lifecycle.ts'
 import { shortagesOf } from '../objects/pods/node-shortages.ts'

@@ -1,6 +1,6 @@
 // Why no Node takes a Pod. The scheduler has decided that, and its words are read here and given their numbers: what
 // the Pod asks for and what is free, which labels, taints and ports are meant. Pure.
-import { broken } from '../base/findings.ts'
+import { broken } from '../base/findings/finding.ts'
 import type { Node, Pod } from '../objects/generated/core-v1.ts'
 import { isPodTerminal } from '../objects/pods/lifecycle.ts'
 import { allowsNode } from '../objects/pods/node-match.ts'

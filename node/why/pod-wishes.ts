@@ -1,5 +1,5 @@
 // What a Pod asks for and its Node does not give: a feature that kernel or container runtime lack, or a new size. Pure.
-import { broken, note, quoting } from '../base/findings.ts'
+import { broken, note, quoting } from '../base/findings/finding.ts'
 import type { Pod } from '../objects/generated/core-v1.ts'
 import { isPodTerminal, podCondition } from '../objects/pods/lifecycle.ts'
 import type { Cause } from './answer.ts'

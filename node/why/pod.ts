@@ -1,6 +1,6 @@
 // Why Pods do not run: what each says of itself (pods/why.ts), and behind that its claims, the room on Nodes, and its
 // own Node. Pods that fail in the same way are explained once. Pure.
-import { broken, waiting } from '../base/findings.ts'
+import { broken, waiting } from '../base/findings/finding.ts'
 import type { ContainerStatus, Pod } from '../objects/generated/core-v1.ts'
 import { hostPorts } from '../objects/pods/host-ports.ts'
 import { isPodActive, isPodReady, isPodTerminal, podCondition } from '../objects/pods/lifecycle.ts'

@@ -1,7 +1,7 @@
 // Whether network policies keep requests from a Pod's port. Who sends them is not known, so this finds ports that are
 // closed to all, or to the proxy, and senders that a rule names and that may not send. Pure.
 // Source: Kubernetes documentation, "Network Policies"; docs/services.md for where the proxy's requests come from.
-import { broken, note } from '../base/findings.ts'
+import { broken, note } from '../base/findings/finding.ts'
 import { addressRange, overlaps } from '../objects/address-ranges.ts'
 import type { Node, Pod } from '../objects/generated/core-v1.ts'
 import type { NetworkPolicy, NetworkPolicyIngressRule, NetworkPolicyPeer } from '../objects/generated/networking-v1.ts'

@@ -1,6 +1,6 @@
 // Why a Service does not answer: its address, its selector, its Pods, their ports, and the policies before them. Which
 // endpoints it has is read from its EndpointSlices, as the proxies do. Pure.
-import { broken, note, waiting } from '../base/findings.ts'
+import { broken, note, waiting } from '../base/findings/finding.ts'
 import type { ContainerPort, Pod, PodTemplateSpec, Service, ServicePort } from '../objects/generated/core-v1.ts'
 import type { EndpointSlice } from '../objects/generated/discovery-v1.ts'
 import { containsLabels } from '../objects/pods/label-match.ts'

@@ -1,5 +1,5 @@
 // Names data that was set aside when its claim got another volume, until a person takes it back or discards it. Pure.
-import { about, waiting } from '../base/findings.ts'
+import { about, waiting } from '../base/findings/finding.ts'
 import type { PersistentVolume, PersistentVolumeClaim } from '../objects/generated/core-v1.ts'
 import { homeOf } from '../objects/volumes/matching.ts'
 import { isSetAside } from '../objects/volumes/set-aside.ts'

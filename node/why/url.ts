@@ -2,7 +2,7 @@
 // link by link: name, address, certificate, route, the Service behind it, and the answer. The first broken link ends
 // the chain. Pure.
 import { isNoRoute } from '../acme/model/no-route.ts'
-import { broken, note } from '../base/findings.ts'
+import { broken, note } from '../base/findings/finding.ts'
 import type { Service } from '../objects/generated/core-v1.ts'
 import { readyAddresses } from '../objects/node-address.ts'
 import { isOnPeers } from '../objects/services/on-peers.ts'

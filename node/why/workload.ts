@@ -1,7 +1,7 @@
 // Why a workload does not have the Pods that it wants: they cannot be made, or they do not run. Of Jobs and CronJobs,
 // why they fail. Pure.
 import { compareTexts } from '../../protocol/base/text-order.ts'
-import { broken, note, quoting, waiting } from '../base/findings.ts'
+import { broken, note, quoting, waiting } from '../base/findings/finding.ts'
 import type { DaemonSet, Deployment, ReplicaSet, StatefulSet } from '../objects/generated/apps-v1.ts'
 import type { CronJob, Job } from '../objects/generated/batch-v1.ts'
 import type { Pod, PodTemplateSpec } from '../objects/generated/core-v1.ts'

@@ -1,6 +1,6 @@
 // Keeps secrets out of a bug report. What may hold anything, such as the fields of a log line, is left out. Shoal's own
 // sentences are kept, without whatever in them looks like a credential. Pure.
-import { outputMarks } from '../../base/output-marks.ts'
+import { outputMarks } from '../../base/findings/output-marks.ts'
 
 const removed = '[removed]'
 

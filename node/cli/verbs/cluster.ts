@@ -1,5 +1,5 @@
 // The verbs that look at a cluster and change who belongs to it.
-import { broken, type Finding, reported } from '../../base/findings.ts'
+import { broken, type Finding, reported } from '../../base/findings/finding.ts'
 import { controlRoutes } from '../../control/routes.ts'
 import { cutOffWarning } from '../../objects/volumes/fencing.ts'
 import type { BackupStatus, ClusterStatus, PeerStatus } from '../../base/control.ts'

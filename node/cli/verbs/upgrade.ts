@@ -157,8 +157,11 @@ function conclude(context: CliContext, status: UpgradeStatus | undefined, isAbor
     context.out(error.message)
     return 0
   }
-  const missing = status?.machines.filter(({ standing }) => standing.startsWith('is off')).map(({ name }) => name) ?? []
   const machines = status?.machines ?? []
+  // Daemons up to 0.2.0 say it only in words.
+  const missing = machines
+    .filter(({ isOff, standing }) => isOff ?? standing.startsWith('is off'))
+    .map(({ name }) => name)
   // In a small cluster one failure takes all back.
   const failed =
     machines.length > fewMachines ? machines.filter((machine) => machine.failed).map(({ name }) => name) : []

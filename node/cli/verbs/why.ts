@@ -1,6 +1,6 @@
 // The verb that says why something does not work: a URL, an object, or all that is in trouble. It reads its argument;
 // the explanations are loaded when it runs.
-import type { Finding } from '../../base/findings.ts'
+import type { Finding } from '../../base/findings/finding.ts'
 import type { Client } from '../../client/client.ts'
 import { isNotFound } from '../../client/errors.ts'
 import { findingsOf } from '../../why/answer.ts'

@@ -1,5 +1,5 @@
 // The lines with which `shoal why` begins when there is no quorum: who is missing, what has stopped, and the remedy.
-import { broken, type Finding } from '../../base/findings.ts'
+import { broken, type Finding } from '../../base/findings/finding.ts'
 import type { Client } from '../../client/client.ts'
 import { objectsIn, stringIn } from '../../objects/access.ts'
 import { noQuorumEffect } from '../../objects/no-quorum.ts'

@@ -1,5 +1,5 @@
 // The lines of `shoal why URL`: the links of the chain that hold, then the first that does not.
-import type { Finding } from '../../base/findings.ts'
+import type { Finding } from '../../base/findings/finding.ts'
 import type { Client } from '../../client/client.ts'
 import { patternOf } from '../../ingress/model/gateway/patterns.ts'
 import { normalPath } from '../../ingress/model/ingress/paths.ts'

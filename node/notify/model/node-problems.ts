@@ -1,6 +1,6 @@
 // The problems that come from the findings of `shoal doctor`. Such a problem is identified by its code, its nodes and
 // its topic. All three are in its key, which nodes of every version store and pass on. Pure.
-import type { Finding } from '../../base/findings.ts'
+import type { Finding } from '../../base/findings/finding.ts'
 import { type History, resolvedAtMs } from './history.ts'
 import { cluster, type Problem, problemOf } from './problem.ts'
 import { type Identity, uncodedIdentity } from './uncoded.ts'

@@ -1,5 +1,5 @@
 // What a problem is, and the problems of machines, which no API object shows. Pure.
-import { about, broken, type Named, nodeNamed, type Observation } from '../../base/findings.ts'
+import { about, broken, type Named, nodeNamed, type Observation } from '../../base/findings/finding.ts'
 import { mostListed } from '../../why/limits.ts'
 import { listed } from '../../why/words.ts'
 import { noQuorumEffect } from '../../objects/no-quorum.ts'

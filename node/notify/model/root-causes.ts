@@ -1,7 +1,7 @@
 // Reduces the answers of `shoal why` to their root causes: a hundred Pods, their workload and its Service are one
 // problem, and so is a dead machine with all that waits for it. Pure.
 import { compareTexts } from '../../../protocol/base/text-order.ts'
-import { about, broken, type Named } from '../../base/findings.ts'
+import { about, broken, type Named } from '../../base/findings/finding.ts'
 import type { Job } from '../../objects/generated/batch-v1.ts'
 import { controllerOf } from '../../objects/pods/owners.ts'
 import { projectLabel } from '../../objects/pods/projects.ts'

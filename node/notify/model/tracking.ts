@@ -1,5 +1,5 @@
 // Decides from each look at the cluster which incidents start, end or come back. Pure.
-import { about, broken } from '../../base/findings.ts'
+import { about, broken } from '../../base/findings/finding.ts'
 import { hasLasted, type History, type Incident, resolvedAtMs } from './history.ts'
 import { flappingMs, hold, joiningMs, maxOpenProblems } from './limits.ts'
 import { isAboutAny } from './node-problems.ts'

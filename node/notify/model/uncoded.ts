@@ -1,6 +1,6 @@
 // Reads the findings of `shoal doctor` as Shoal 0.2.0 recorded them: without a code, and with their sorted words as the
 // key. The patterns describe that release's stored format, so they do not follow the wording of this one. Pure.
-import type { FindingCode } from '../../base/finding-codes.ts'
+import type { FindingCode } from '../../base/findings/codes.ts'
 import type { Problem } from './problem.ts'
 
 /** What makes two findings the same. */

@@ -1,6 +1,6 @@
 // What a Node says that its machine is short of, and what helps: for `shoal why`, `shoal doctor` and the dashboard.
 // Pure.
-import { about, broken, type Observation } from '../../base/findings.ts'
+import { about, broken, type Observation } from '../../base/findings/finding.ts'
 import type { Node } from '../generated/core-v1.ts'
 
 const shortages: ReadonlyMap<string, Observation> = new Map([

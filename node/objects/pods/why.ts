@@ -1,7 +1,7 @@
 // Why a Pod is not well, in words for people, each with what to do, as far as the Pod itself and its events tell it.
 // What takes other objects, such as the room on Nodes, is added in node/why. Pure.
 // Source of the reasons: Kubernetes' kubelet, scheduler and controllers.
-import { broken, note, type Observation, quoting, waiting } from '../../base/findings.ts'
+import { broken, note, type Observation, quoting, waiting } from '../../base/findings/finding.ts'
 import type { Container, Probe, Volume } from '../generated/core-v1.ts'
 import { placingRemedy } from './placing-remedies.ts'
 

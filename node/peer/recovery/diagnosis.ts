@@ -1,7 +1,7 @@
 // What `shoal doctor` says: causes in one sentence each, from what this peer sees and what the others answered when they were
 // asked. Pure. It names a port, a clock, a key, a version, a packet size or an incarnation, and says who sees whom.
 // It guesses nothing that the answers do not show.
-import { broken, type Observation, onNodes, reported, type ReportedFinding, warning } from '../../base/findings.ts'
+import { broken, type Observation, onNodes, reported, type ReportedFinding, warning } from '../../base/findings/finding.ts'
 import { someOf } from '../../base/many.ts'
 import { joinClockSkewMs } from '../limits.ts'
 import { endpointsOf, hostsOf } from '../addresses.ts'

@@ -1,6 +1,6 @@
 // What `shoal doctor` says of programs that are missing or too old, and its list of their versions. Pure.
 import type { DoctorReport } from '../../base/control.ts'
-import { about, onNodes, type ReportedFinding, warning } from '../../base/findings.ts'
+import { about, onNodes, type ReportedFinding, warning } from '../../base/findings/finding.ts'
 import { type Package, packages } from './catalog.ts'
 import { isOlder, unnumbered } from './versions.ts'
 

@@ -1,6 +1,6 @@
 // What the cluster has published in DNS, and what is in the way. The controller keeps it in one ConfigMap, so that
 // another peer can take over at any point. Commands, certificates and `why` read it. Pure.
-import type { Severity } from '../../base/findings.ts'
+import type { Severity } from '../../base/findings/finding.ts'
 import type { ConfigMap, Node } from '../../objects/generated/core-v1.ts'
 
 /** The Secret with the settings and the ConfigMap with the status are here, out of the reach of tenants. */

@@ -1,5 +1,5 @@
 // What `shoal doctor` says of turns to reboot that went wrong. Pure.
-import { broken, onNodes, type ReportedFinding, warning } from '../../base/findings.ts'
+import { broken, onNodes, type ReportedFinding, warning } from '../../base/findings/finding.ts'
 import { isOverdue } from './plan.ts'
 import { type Reboots, rebootTurnsOf } from './records.ts'
 

@@ -1,7 +1,7 @@
 // Puts the results of the Pod network check into words, for `shoal doctor` and `shoal add`. Pure.
 import type { PodNetworkCheck } from '../../base/control.ts'
-import type { FindingCode } from '../../base/finding-codes.ts'
-import { broken, onNodes, type ReportedFinding } from '../../base/findings.ts'
+import type { FindingCode } from '../../base/findings/codes.ts'
+import { broken, onNodes, type ReportedFinding } from '../../base/findings/finding.ts'
 
 /** What does not work on one machine, each with its likely cause. */
 export function podNetworkProblems(check: PodNetworkCheck): readonly ReportedFinding[] {

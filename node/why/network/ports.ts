@@ -1,5 +1,5 @@
 // Why an object gets no traffic at a port of a node: another had the port first. Pure.
-import { broken } from '../../base/findings.ts'
+import { broken } from '../../base/findings/finding.ts'
 import { portOpened, portRefusals } from '../../objects/services/taken-ports.ts'
 import type { Cause } from '../answer.ts'
 import type { Item } from '../kinds.ts'

@@ -1,6 +1,6 @@
 // What keeps the DNS records of hosts from following the nodes, as node/public-dns has noted it. Pure.
-import type { FindingCode } from '../../base/finding-codes.ts'
-import { about, broken } from '../../base/findings.ts'
+import type { FindingCode } from '../../base/findings/codes.ts'
+import { about, broken } from '../../base/findings/finding.ts'
 import { dnsLabel, dnsName, dnsNamespace, type DnsProblem, readDnsStatus } from '../../public-dns/model/status.ts'
 import type { Answer, Cause } from '../answer.ts'
 import { type Item, kinds } from '../kinds.ts'

@@ -1,8 +1,8 @@
 // Explains scheduled backups that failed, are overdue, or could not be restored on trial. Pure.
 import { type BackupReport, isOverdue, reportLabel, reportLease, reportOf } from '../../backup/model/report.ts'
-import type { FindingCode } from '../../base/finding-codes.ts'
-import { about, broken } from '../../base/findings.ts'
-import { outputMarks } from '../../base/output-marks.ts'
+import type { FindingCode } from '../../base/findings/codes.ts'
+import { about, broken } from '../../base/findings/finding.ts'
+import { outputMarks } from '../../base/findings/output-marks.ts'
 import { ageWords, confirmedFailure } from '../../copies/api.ts'
 import type { Answer, Cause } from '../answer.ts'
 import { type Kind, kinds } from '../kinds.ts'

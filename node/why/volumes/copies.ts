@@ -1,5 +1,5 @@
 // Explains what is wrong with the copies of a volume, with a remedy for each cause. Pure.
-import { about, broken, note, waiting } from '../../base/findings.ts'
+import { about, broken, note, waiting } from '../../base/findings/finding.ts'
 import { holderWords } from '../../copies/api.ts'
 import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
 import { isUnreachable } from '../../objects/pods/tolerations.ts'

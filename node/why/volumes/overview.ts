@@ -1,7 +1,7 @@
 // The size of each volume that Shoal made and how its copies stand, for `status`, `doctor`, metrics and the dashboard,
 // which so say the same. Pure.
 import { compareTexts } from '../../../protocol/base/text-order.ts'
-import { broken, quoting, reported, type ReportedFinding, warning } from '../../base/findings.ts'
+import { broken, quoting, reported, type ReportedFinding, warning } from '../../base/findings/finding.ts'
 import type { CopyStatus, DeletedVolumeStatus, VolumesStatus, VolumeStatus } from '../../base/volume-status.ts'
 import type { Node, PersistentVolume } from '../../objects/generated/core-v1.ts'
 import { isUnreachable } from '../../objects/pods/tolerations.ts'

@@ -79,9 +79,9 @@ describe('control / status', () => {
     deepEqual(of('alpha'), seen)
     const told = clusterStatus({ ...guest, self: 'gast' }).peers.map(({ role }) => role)
     deepEqual(told, ['leader', 'peer', 'guest', 'peer', 'peer', 'witness'])
-    const { finding, ...own } = of('gast') ?? {}
+    const finding = clusterStatus({ ...guest, self: 'gast' }).peers.find(({ name }) => name === 'gast')?.finding
     deepEqual([finding?.code, finding?.subjects[0]?.name], ['no-lease', 'gast'])
-    deepEqual(own, { ...seen, pid: 77, trouble: 'it has no lease from a quorum: Pods that need one do not run on it' })
+    deepEqual(of('gast'), { ...seen, finding, pid: 77, trouble: 'it has no lease from a quorum: Pods that need one do not run on it' })
   })
 
   it('knows no leader and no lag before the engine has spoken', () => {

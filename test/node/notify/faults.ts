@@ -1,5 +1,5 @@
 // Faults of nodes, as the real checks of `shoal doctor` report them. problems-0.2.0.json was recorded from these inputs.
-import type { Finding } from '../../../node/base/findings.ts'
+import type { Finding } from '../../../node/base/findings/finding.ts'
 import { findings } from '../../../node/network/examination.ts'
 import { diagnose } from '../../../node/peer/recovery/diagnosis.ts'
 import type { Looked, Sight } from '../../../node/peer/recovery/sight.ts'

@@ -1,7 +1,7 @@
 // When a peer examines its machine, and which findings become problems.
 import { deepEqual, equal, notEqual } from 'node:assert/strict'
 import { tmpdir } from 'node:os'
-import { type Finding, onNodes, warning } from '../../../node/base/findings.ts'
+import { type Finding, onNodes, warning } from '../../../node/base/findings/finding.ts'
 import { machineChecks } from '../../../node/notify/machine-checks.ts'
 import { fromDoctor } from '../../../node/notify/model/node-problems.ts'
 import { diskProblems } from '../../../node/notify/model/problem.ts'

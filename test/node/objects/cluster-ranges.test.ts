@@ -2,7 +2,7 @@
 // way.
 import { deepEqual, equal, match, ok, throws } from 'node:assert/strict'
 import { defaultNetwork, defaultTunnelRange, earlierNetwork } from '../../../node/base/cluster-network.ts'
-import { reported } from '../../../node/base/findings.ts'
+import { reported } from '../../../node/base/findings/finding.ts'
 import {
   chooseNetwork,
   freeTunnelRange,

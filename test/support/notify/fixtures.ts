@@ -1,5 +1,5 @@
 // Receivers, problems and messages for tests of notifications.
-import { broken } from '../../../node/base/findings.ts'
+import { broken } from '../../../node/base/findings/finding.ts'
 import { type Message, messageFor } from '../../../node/notify/model/message.ts'
 import { type Problem, problemOf } from '../../../node/notify/model/problem.ts'
 import type { Receiver } from '../../../node/notify/model/receivers.ts'

@@ -1,6 +1,6 @@
 // The Pods that run with a volume on this machine, and the hook that runs in them.
 import { setTimeout as pause } from 'node:timers/promises'
-import { outputMarks } from '../../../base/output-marks.ts'
+import { outputMarks } from '../../../base/findings/output-marks.ts'
 import type { Client } from '../../../client/client.ts'
 import { isNotFound } from '../../../client/errors.ts'
 import { persistentVolumeClaims } from '../../../client/resource-types.ts'

@@ -2,7 +2,7 @@
 import { deepEqual, match } from 'node:assert/strict'
 import { addressesOf, type Entrances, notesOf, type Site } from '../../../../node/cli/deploying/addresses.ts'
 import type { PublishedPort } from '../../../../node/deploy/convert/types.ts'
-import { broken } from '../../../../node/base/findings.ts'
+import { broken } from '../../../../node/base/findings/finding.ts'
 
 const site: Site = { host: 'shop.example.org', isNew: true, certificate: { state: 'none', causes: [] } }
 const entrances = (more: Partial<Entrances>): Entrances => ({

@@ -1,6 +1,7 @@
 // Looking at a cluster and changing its members, against a control socket.
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { mkdirSync } from 'node:fs'
+import { onNodes, warning } from '../../../../node/base/findings/finding.ts'
 import { keepYardConfig } from '../../../../node/cli/machines/yard-process.ts'
 import type { ClusterStatus } from '../../../../node/base/control.ts'
 import { TestCommand } from '../../../support/cli/command.ts'
@@ -62,13 +63,19 @@ describe('cli / verbs / cluster', () => {
 
   it('status --json prints what the daemon said', async () => {
     await command.serve({ 'GET /status': () => Promise.resolve(status) })
-    deepEqual(JSON.parse((await command.ask('status', '--json')).out.join('\n')), status)
+    deepEqual(JSON.parse((await command.ask('status', '--json')).out.join('\n')), { ...status, findings: [] })
+  })
+
+  it('status --json lists the findings of the nodes', async () => {
+    const finding = onNodes(['alpha'], warning('clock-skew', 'its clock is ahead'))
+    await command.serve({ 'GET /status': () => Promise.resolve({ ...status, peers: [{ ...status.peers[0], finding }] }) })
+    deepEqual(JSON.parse((await command.ask('status', '--json')).out.join('\n')).findings, [finding])
   })
 
   it('status --json drops a number that is no daemon to who asks', async () => {
     const [first, ...rest] = status.peers
     await command.serve({ 'GET /status': () => Promise.resolve({ ...status, peers: [{ ...first, pid: process.pid }, ...rest] }) })
-    deepEqual(JSON.parse((await command.ask('status', '--json')).out.join('\n')), status)
+    deepEqual(JSON.parse((await command.ask('status', '--json')).out.join('\n')), { ...status, findings: [] })
   })
 
   it('kubeconfig asks for the named server and prints no empty line behind', async () => {

@@ -1,7 +1,7 @@
 // `shoal why` for objects of every kind and for all at once, as an administrator and as somebody with rights in one
 // namespace.
 import { deepEqual, doesNotMatch, equal, match } from 'node:assert/strict'
-import type { Finding } from '../../../../node/base/findings.ts'
+import type { Finding } from '../../../../node/base/findings/finding.ts'
 import { everyPortLabel } from '../../../../node/objects/services/every-port.ts'
 import { onPeersAnnotation } from '../../../../node/objects/services/on-peers.ts'
 import { deployment, pod, service, SmallCluster, unready } from './small-cluster.ts'

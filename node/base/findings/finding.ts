@@ -1,6 +1,6 @@
 // What `shoal why`, `shoal doctor`, `shoal status`, notifications and the dashboard report. Programs go by a finding's
 // code and subjects; its sentences are for people, and may change in any release. Pure.
-import type { FindingCode } from './finding-codes.ts'
+import type { FindingCode } from './codes.ts'
 
 /** `broken` needs a fix, `warning` works but is degraded, `waiting` may pass by itself, and a `note` breaks nothing. */
 export type Severity = 'broken' | 'warning' | 'waiting' | 'note'
