@@ -74,12 +74,12 @@ describe('control / status', () => {
 
   it('says of a guest what it is, where it leads to the API, and no lag: it has no log', () => {
     const guest = { ...input, records: [...input.records, record('gg', 'gast', 'guest')] }
-    const of = (self: string): unknown => clusterStatus({ ...guest, self, leased: false }).peers.find(({ name }) => name === 'gast')
+    const of = (self: string) => clusterStatus({ ...guest, self, leased: false }).peers.find(({ name }) => name === 'gast')
     const seen = { name: 'gast', peerId: 'gg', address: '192.0.2.2', apiServer: 'https://192.0.2.2:6443', role: 'guest', state: 'alive', runtime: '', rootless: false }
     deepEqual(of('alpha'), seen)
     const told = clusterStatus({ ...guest, self: 'gast' }).peers.map(({ role }) => role)
     deepEqual(told, ['leader', 'peer', 'guest', 'peer', 'peer', 'witness'])
-    const finding = clusterStatus({ ...guest, self: 'gast' }).peers.find(({ name }) => name === 'gast')?.finding
+    const finding = of('gast')?.finding
     deepEqual([finding?.code, finding?.subjects[0]?.name], ['no-lease', 'gast'])
     deepEqual(of('gast'), { ...seen, finding, pid: 77, trouble: 'it has no lease from a quorum: Pods that need one do not run on it' })
   })
