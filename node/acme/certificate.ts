@@ -2,6 +2,7 @@
 // new.
 import { required } from '../../protocol/base/assert.ts'
 import { delay } from '../base/clock.ts'
+import { topicAnnotations } from '../base/findings/event-topics.ts'
 import type { WorkResult } from '../base/work-queue.ts'
 import { ApiError } from '../client/errors.ts'
 import { groupVersion, ingresses } from '../client/resource-types.ts'
@@ -139,7 +140,10 @@ function tell(
     metadata: { namespace, name, uid },
   } of wanted?.wishers ?? []) {
     const about = { apiVersion: groupVersion(kind === 'Ingress' ? ingresses : gateways), kind, namespace, name, uid }
-    for (const problem of fresh) events.event(about, 'Warning', problem.reason, problemText(problem))
+    for (const problem of fresh) {
+      const hosts = problem.host === undefined ? (wanted?.hosts ?? []) : [problem.host]
+      events.event(about, 'Warning', problem.reason, problemText(problem), topicAnnotations(hosts))
+    }
     if (order !== undefined && order.url !== before?.order?.url) {
       events.event(about, 'Normal', 'CertificateOrdered', `A certificate for ${order.hosts.join(', ')} is ordered.`)
     }
@@ -149,6 +153,7 @@ function tell(
         'Normal',
         'CertificateIssued',
         `The Secret ${secret} has a certificate for ${issued.hosts.join(', ')} until ${issued.notAfter}.`,
+        topicAnnotations(issued.hosts),
       )
     }
   }

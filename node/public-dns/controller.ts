@@ -2,6 +2,7 @@
 // provider's zones. node/works loads it once the cluster has DNS settings.
 import { servingLevel } from '../../protocol/base/levels.ts'
 import type { Clock } from '../base/clock.ts'
+import { topicAnnotations } from '../base/findings/event-topics.ts'
 import type { WorkResult } from '../base/work-queue.ts'
 import { ifNotFound } from '../client/errors.ts'
 import { GatewayObjects } from '../ingress/client/gateway-objects.ts'
@@ -195,10 +196,11 @@ export class DnsController implements Controller {
       if (earlier?.state === state && earlier.problem?.reason === problem?.reason) continue
       const source = served.find((one) => one.host === host)?.source
       if (source === undefined) continue
+      const topics = topicAnnotations([host])
       if (problem !== undefined) {
         const type = problem.level === 'note' ? 'Normal' : 'Warning'
-        this.#events.event(source, type, problem.reason, `${problem.what}. ${problem.remedy}`)
-      } else if (state === 'managed') this.#events.event(source, 'Normal', 'DnsPublished', `${host} is in DNS.`)
+        this.#events.event(source, type, problem.reason, `${problem.what}. ${problem.remedy}`, topics)
+      } else if (state === 'managed') this.#events.event(source, 'Normal', 'DnsPublished', `${host} is in DNS.`, topics)
     }
   }
 

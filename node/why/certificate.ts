@@ -6,6 +6,7 @@ import { hostCertificates, problemText } from '../acme/model/records.ts'
 import type { HostCertificate } from '../acme/model/records.ts'
 import { textIn } from '../acme/model/secret-data.ts'
 import { whyLeftAlone } from '../acme/model/wanted.ts'
+import { hasTopic } from '../base/findings/event-topics.ts'
 import { about, broken, note, waiting } from '../base/findings/finding.ts'
 import type { Event, Secret } from '../objects/generated/core-v1.ts'
 import type { Cause } from './answer.ts'
@@ -135,7 +136,7 @@ function held(secret: Secret, host: string, nowMs: number): Certificate {
 function toldByEvents({ owner, host }: TlsHost, world: World): Event | undefined {
   const last = world
     .eventsOf(owner, 'CertificateIssued')
-    .findLast(({ source, message = '' }) => source?.component === 'acme' && message.includes(host))
+    .findLast((event) => event.source?.component === 'acme' && hasTopic(event, host))
   return last?.type === 'Warning' ? last : undefined
 }
 

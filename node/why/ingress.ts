@@ -1,6 +1,7 @@
 // Why an Ingress is not served: its class, its hosts, its certificates, its annotations, and the Services behind its
 // rules. What the proxy makes of these is decided in node/ingress/model/ingress and node/ingress/model/hosts, and only
 // put into words here. Pure.
+import { hasTopic } from '../base/findings/event-topics.ts'
 import { broken, note, waiting } from '../base/findings/finding.ts'
 import type { Ingress, IngressBackend } from '../objects/generated/networking-v1.ts'
 import { hostClaims } from '../ingress/model/hosts/all-claims.ts'
@@ -170,15 +171,14 @@ function annotationCauses(ingress: Ingress, hosts: ReadonlySet<string>, world: W
       )
     })
   // Browsers do not load RE2, so the controller's word is taken.
-  const isRefused = (text: string): boolean =>
-    world.eventsOf(ingress).some(({ message }) => message?.includes(text) === true)
+  const isRefused = (pattern: string): boolean =>
+    world.eventsOf(ingress).some((event) => event.reason === 'PatternInvalid' && hasTopic(event, pattern))
   return [
     ...own,
     ...ofOthers,
     ...patternsOf(ingress, classes)
-      .map(patternText)
       .filter(isRefused)
-      .map((text) => broken('path-invalid', text)),
+      .map((pattern) => broken('path-invalid', patternText(pattern))),
   ]
 }
 

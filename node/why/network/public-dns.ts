@@ -1,5 +1,6 @@
 // What keeps the DNS records of hosts from following the nodes, as node/public-dns has noted it. Pure.
 import type { FindingCode } from '../../base/findings/codes.ts'
+import { hasTopic } from '../../base/findings/event-topics.ts'
 import { about, broken } from '../../base/findings/finding.ts'
 import { dnsLabel, dnsName, dnsNamespace, type DnsProblem, readDnsStatus } from '../../public-dns/model/status.ts'
 import type { Answer, Cause } from '../answer.ts'
@@ -29,7 +30,7 @@ export function recordCauses(host: string, world: World): readonly Cause[] {
 export function recordCausesByEvents(host: string, owner: Item, world: World): readonly Cause[] | undefined {
   const last = world
     .eventsOf(owner, 'DnsPublished')
-    .findLast(({ source, message = '' }) => source?.component === 'public-dns' && message.split(' ').includes(host))
+    .findLast((event) => event.source?.component === 'public-dns' && hasTopic(event, host))
   return last && (last.type === 'Warning' ? [broken('dns-record', `${host} has a problem in DNS`, last.message)] : [])
 }
 

@@ -48,7 +48,7 @@ export function ingressController(deps: ControllerDeps): Controller {
 
   const tell = (key: string, ingress: Ingress, faults: readonly IngressFault[]): void => {
     const text = JSON.stringify(faults)
-    if ((told.get(key) ?? '[]') !== text) for (const { reason, message } of faults) events.event(referenceTo(ingressType, ingress), 'Warning', reason, message)
+    if ((told.get(key) ?? '[]') !== text) for (const { reason, message, annotations } of faults) events.event(referenceTo(ingressType, ingress), 'Warning', reason, message, annotations)
     told.set(key, text)
   }
 

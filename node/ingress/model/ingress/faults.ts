@@ -8,6 +8,8 @@ import { objectionsTo, objectionText } from './objections.ts'
 export interface IngressFault {
   readonly reason: string
   readonly message: string
+  /** Of its event. */
+  readonly annotations?: Record<string, string>
 }
 
 /** All backends that an Ingress names. */
