@@ -40,7 +40,7 @@ describe('kubelet / volumes / disk format', () => {
     table.writeUInt32LE(8192, 458)
     table.writeUInt16LE(0xaa55, 510)
     writeFileSync(disk, Buffer.concat([table, Buffer.alloc(1024 ** 2)]))
-    await rejects(ensure(), /not empty/)
+    await rejects(ensure(), /only empty devices are formatted/)
     rmSync(disk)
     await rejects(ensure(), /cannot be read/)
   })

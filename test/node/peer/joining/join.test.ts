@@ -185,7 +185,7 @@ describe('peer / join, many at once', function () {
     const host = await crowd()
     let turns = 0
     const impatient: Clock = { ...clock, bootMs: () => clock.bootMs() + joinPatienceMs * turns++ }
-    await assert.rejects(joinCluster(cluster.directory('cat'), await cluster.invite('ant'), optionsOf('cat', []), impatient), (error: unknown) => joinNoTurn.is(error) && /within \d+ s: other machines are joining/.test(error.message))
+    await assert.rejects(joinCluster(cluster.directory('cat'), await cluster.invite('ant'), optionsOf('cat', []), impatient), (error: unknown) => joinNoTurn.is(error) && /after \d+ s waiting to join: other machines are joining/.test(error.message))
     await host.stop()
     assert.ok(!cluster.get('ant').peer.peers().some(({ name }) => name === 'cat'))
   })
