@@ -89,7 +89,7 @@ describe('cli / deploying / concerns', function () {
       version('good', 'good')
       await shoal.ok('deploy')
       version('bad', 'crashing')
-      match(await shoal.fails(failing), /what assets has written is not taken back|stays as it is/)
+      match(await shoal.fails(failing), /what assets has written is not taken back|it was not rolled back/)
       version('good', 'good')
       await shoal.ok('deploy')
       match((await shoal.ok('deploy')).err, /is up to date/)
