@@ -2,12 +2,15 @@
 // of its own; frames are numbered, and the last one is marked, so that none can be left out, moved, or taken from
 // another file.
 import { createCipheriv, createDecipheriv, randomBytes, scrypt } from 'node:crypto'
+import { Slots } from '../../base/slots.ts'
 import { backupDamaged, badPassphrase } from '../errors.ts'
 import { passphraseCost, passphraseCostMost, passphraseLeast } from '../limits.ts'
 import type { Seal } from './types.ts'
 
 const tagBytes = 16
 const blockSize = 8
+/** Each takes 128 MiB, and a small node has no room for several. */
+const derivations = new Slots(1)
 
 /** Throws SHOAL_BAD_PASSPHRASE for one that is too short. */
 export function checkPassphrase(passphrase: string): void {
@@ -24,7 +27,10 @@ export function newSeal(passphrase: string): Seal {
 export function keyOf({ salt, cost }: Seal, passphrase: string): Promise<Buffer> {
   if (!Number.isInteger(cost) || cost < 2 || cost > passphraseCostMost)
     throw backupDamaged.make({ found: 'its encryption header is invalid' })
-  const N = 2 ** cost
+  return derivations.run(() => deriveKey(passphrase, salt, 2 ** cost))
+}
+
+function deriveKey(passphrase: string, salt: string, N: number): Promise<Buffer> {
   return new Promise((resolve, reject) => {
     scrypt(
       passphrase.normalize('NFC'),

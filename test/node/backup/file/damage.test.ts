@@ -151,6 +151,26 @@ describe('backup / file / damage', () => {
     await rejects(withImages([], 99), { code: 'SHOAL_BACKUP_TOO_NEW' })
   })
 
+  it('derives one key at a time, since each takes much memory', async () => {
+    let running = 0
+    const concurrency: number[] = []
+    mock.method(crypto, 'scrypt', (...args: [string, Buffer, number, object, (error: null, key: Buffer) => void]) => {
+      concurrency.push(++running)
+      setImmediate(() => {
+        running--
+        args[4](null, Buffer.alloc(32))
+      })
+    })
+    syncBuiltinESMExports()
+    try {
+      await Promise.all(['one', 'two'].map((words) => keyOf({ salt: '', cost: 2 }, words)))
+      deepEqual(concurrency, [1, 1])
+    } finally {
+      mock.reset()
+      syncBuiltinESMExports()
+    }
+  })
+
   it('fails if the key cannot be derived, since a file without a key is not sealed', async () => {
     mock.method(crypto, 'scrypt', (...args: [string, Buffer, number, object, (error: Error) => void]) =>
       args[4](new Error('out of memory')),
