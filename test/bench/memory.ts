@@ -21,7 +21,10 @@ import { until } from './parts/uptime/site.ts'
 
 const nodeBytes = 2 ** 30
 const maxMiB = 350
+/** scrypt takes this for a moment, for the key of each encrypted backup. */
+const keyDerivationMiB = 128
 const readEveryMs = 1_000
+const readingsPerMinute = 60_000 / readEveryMs
 /** A process may end while it is read. */
 const gone = ['ENOENT', 'ESRCH']
 
@@ -54,15 +57,27 @@ async function limitServer({ site }: Soak): Promise<void> {
 
 type Memory = ReturnType<typeof machineMemory>
 
-function memoryFigures(round: number, memories: readonly Memory[]): readonly Figure[] {
-  const own = memories.map(({ daemon, edge }) => daemon + edge)
-  const highest = (part: keyof Memory): number => Math.max(...memories.map((memory) => memory[part]))
+const ownMiB = ({ daemon, edge }: Memory): number => daemon + edge
+
+/** The highest median of any minute. */
+function sustained(values: readonly number[]): number {
+  const length = Math.max(1, values.length - readingsPerMinute + 1)
+  const medians = Array.from({ length }, (_, start) => median(values.slice(start, start + readingsPerMinute)))
+  return Math.max(...medians)
+}
+
+function memoryFigures(round: number, busy: readonly Memory[], filling: readonly Memory[]): readonly Figure[] {
+  const name = `round ${round}: daemon and edge process`
+  const all = [...busy, ...filling].map(ownMiB)
   return [
-    count(`round ${round}: daemon and edge process, highest`, Math.max(...own), 'MiB', { atMost: maxMiB }),
-    shown(`round ${round}: daemon and edge process, median`, median(own), 'MiB'),
-    shown(`round ${round}: daemon, highest`, highest('daemon'), 'MiB'),
-    shown(`round ${round}: with restic and other programs, highest`, highest('total'), 'MiB'),
-    shown(`round ${round}: with restic and other programs, median`, median(memories.map(({ total }) => total)), 'MiB'),
+    count(`${name}, sustained`, sustained(busy.map(ownMiB)), 'MiB', { atMost: maxMiB }),
+    count(`${name}, with full history and log`, all.at(-1) ?? Number.NaN, 'MiB', { atMost: maxMiB }),
+    count(`${name}, peak`, Math.max(...all), 'MiB', { atMost: maxMiB + keyDerivationMiB }),
+    shown(
+      `round ${round}: with restic and other programs, sustained`,
+      sustained(busy.map(({ total }) => total)),
+      'MiB',
+    ),
   ]
 }
 
@@ -81,9 +96,10 @@ async function measure(soak: Soak): Promise<readonly Figure[]> {
   const figures: Figure[] = []
   for (const third of [1, 2, 3]) {
     const tallies = await work(soak, performance.now() + (minutes * 60_000) / 3)
+    const busy = memories.splice(0)
     await rest(soak)
     samples.push({ third, tallies, readings: [] })
-    const ofRound = memoryFigures(third, memories.splice(0))
+    const ofRound = memoryFigures(third, busy, memories.splice(0))
     for (const { name, value } of ofRound) say(`${name}: ${value} MiB`)
     figures.push(...ofRound)
   }
