@@ -101,6 +101,8 @@ function troubleOf(record: PeerRecord, node: Node | undefined, input: StatusInpu
   if (copy !== undefined) return warning('node-cloned', `another machine (${copy.refused}) showed the key of this one (${outerHost(record, copy.kept)}) and was refused`, 'Stop Shoal on the copy.')
   const [pressure] = node === undefined ? [] : shortagesOf(node)
   if (pressure !== undefined) return { ...pressure, severity: 'warning' }
+  const other = node?.status?.conditions?.find(({ type, status }) => type.endsWith('Pressure') && status === 'True')
+  if (other !== undefined) return warning('node-pressure', other.message ?? other.type, `Run \`kubectl describe node ${record.name}\`.`)
   const anewMs = input.joinedAnew.get(record.peer)
   return anewMs !== undefined && input.nowMs - anewMs < anewShownMs ? note('log-lost', `its log was lost: at ${timestamp(anewMs)} it joined anew under a new id`) : undefined
 }

@@ -41,6 +41,7 @@ export const findingCodes = {
     'disk-pressure': 'The node evicts Pods to free disk space.',
     'memory-pressure': 'The node evicts Pods to free memory.',
     'pid-pressure': 'The node evicts Pods because it has too many processes.',
+    'node-pressure': 'An add-on reports another kind of pressure in a condition of the Node.',
     'program-unusable': 'A program that Shoal needs is missing, broken or too old.',
     'reboot-failed': "The node's scheduled reboot failed.",
     'reboot-overdue': 'The node is not back from its reboot, which blocks the reboots of others.',

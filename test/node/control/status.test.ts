@@ -72,6 +72,17 @@ describe('control / status', () => {
     deepEqual(troubles({ nodes: pressed }), [['beta', 'Its disk is nearly full, and it evicts Pods']])
   })
 
+  it('shows a kind of pressure that an add-on reports', () => {
+    const troubleWith = (status: string): unknown => {
+      const conditions = [{ type: 'CPUPressure', status, message: 'the load is above 40' }]
+      const { peers } = clusterStatus({ ...input, nodes: [{ metadata: { name: 'beta' }, status: { conditions } }] })
+      const beta = peers.find(({ name }) => name === 'beta')
+      return [beta?.trouble, beta?.finding?.code]
+    }
+    deepEqual(troubleWith('True'), ['the load is above 40', 'node-pressure'])
+    deepEqual(troubleWith('False'), [undefined, undefined])
+  })
+
   it('says of a guest what it is, where it leads to the API, and no lag: it has no log', () => {
     const guest = { ...input, records: [...input.records, record('gg', 'gast', 'guest')] }
     const of = (self: string) => clusterStatus({ ...guest, self, leased: false }).peers.find(({ name }) => name === 'gast')
