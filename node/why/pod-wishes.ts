@@ -5,7 +5,7 @@ import { isPodTerminal, podCondition } from '../objects/pods/lifecycle.ts'
 import type { Cause } from './answer.ts'
 
 /** Kubernetes' words for a missing feature. */
-const unsupported = 'not supported in this node'
+const unsupported = 'not supported in this node: '
 
 /** What runtimes say of a volume whose file system cannot map the owners of files. */
 const unmappable = /MOUNT_ATTR_IDMAP|idmap|id-map/i
@@ -18,8 +18,10 @@ export function inabilityCauses({ spec, status }: Pod): readonly Cause[] {
   )
   const messages = [status, ...states].flatMap((each) => each?.message ?? [])
   const lack = messages.find((message) => message.includes(unsupported))
-  if (lack !== undefined)
-    return [quoting(broken('feature-unsupported', `Its Node ${spec?.nodeName} lacks a feature`), lack)]
+  if (lack !== undefined) {
+    const advice = 'Enable the feature on that Node, or run the Pod on a Node that has it.'
+    return [quoting(broken('feature-unsupported', `Its Node ${spec?.nodeName} lacks a feature`, advice), lack)]
+  }
   const said = spec?.hostUsers === false ? messages.find((message) => unmappable.test(message)) : undefined
   if (said === undefined) return []
   const remedy = 'NFS and some other file systems cannot: use another kind of volume, or leave out hostUsers: false.'

@@ -86,6 +86,14 @@ describe('kubelet / abilities / in the kubelet', () => {
     const { pod, why } = await explained(isolated)
     equal(pod.status?.phase, 'Pending')
     match(why, /^Its Node n1 lacks a feature: .*User namespaces .*: Shoal runs without root.*\. Run it as root\.$/)
+    // A notification leaves out the kubelet's message, and the advice in it.
+    match(inabilityCauses(pod)[0]?.remedy ?? '', /on a Node that has it/)
+  })
+
+  it("a program's own message is not taken for a missing feature", () => {
+    const terminated = { exitCode: 1, message: 'fetch is not supported in this node version' }
+    const app = { name: 'app', image: 'app', imageID: '', ready: false, restartCount: 1, state: { terminated } }
+    deepEqual(inabilityCauses({ metadata: {}, status: { containerStatuses: [app] } }), [])
   })
 
   it('a Pod with strict groups is refused, as in Kubernetes', async () => {
