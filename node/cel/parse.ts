@@ -4,7 +4,7 @@ import { depthMost, textMost, treeDepthMost, treePartsMost } from './limits.ts'
 import { expandMacro } from './macros.ts'
 import { scan } from './scan.ts'
 import type { Token } from './scan.ts'
-import { CelProblem, dotted, partsOf, problemAt } from './syntax.ts'
+import { CelProblem, dotted, partsOf, problemAt, reserved } from './syntax.ts'
 import type { Constant, Entry, Expression, FieldValue, Item } from './syntax.ts'
 
 /** Operators between two expressions, the weakest first. Those of a line are read from the left. */
@@ -14,26 +14,6 @@ const binary: readonly (readonly string[])[] = [
   ['<', '<=', '>=', '>', '==', '!=', 'in'],
   ['+', '-'],
   ['*', '/', '%'],
-]
-
-const reserved: readonly string[] = [
-  'as',
-  'break',
-  'const',
-  'continue',
-  'else',
-  'for',
-  'function',
-  'if',
-  'import',
-  'let',
-  'loop',
-  'package',
-  'namespace',
-  'return',
-  'var',
-  'void',
-  'while',
 ]
 
 /** What an expression can begin with, as the reference lists it. */

@@ -3,6 +3,30 @@
 // Source: the CEL language definition, "Syntax" and "Macros".
 import { quotedLineMost } from './limits.ts'
 
+/** Words without a meaning that may not be identifiers. */
+export const reserved: readonly string[] = [
+  'as',
+  'break',
+  'const',
+  'continue',
+  'else',
+  'for',
+  'function',
+  'if',
+  'import',
+  'let',
+  'loop',
+  'package',
+  'namespace',
+  'return',
+  'var',
+  'void',
+  'while',
+]
+
+/** All words that may not be identifiers. */
+export const keywords: ReadonlySet<string> = new Set(['true', 'false', 'null', 'in', ...reserved])
+
 /** A value that stands in the text. */
 export type Constant = null | boolean | bigint | number | string | Uint8Array | { readonly uint: bigint }
 

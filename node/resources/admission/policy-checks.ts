@@ -2,6 +2,7 @@
 // and variables.
 // Source: Kubernetes API reference, admissionregistration.k8s.io/v1; messages are the reference's.
 import { has, listIn, objectIn, objectsIn, stringIn } from '../../objects/access.ts'
+import { keywords } from '../../cel/syntax.ts'
 import { dynType } from '../../cel/types.ts'
 import type { Type } from '../../cel/types.ts'
 import type {
@@ -26,30 +27,6 @@ type PolicySpec = JsonOf<
   >
 >
 type BindingSpec = JsonOf<Pick<ValidatingAdmissionPolicyBindingSpec, 'policyName' | 'paramRef' | 'matchResources'>>
-
-const reservedWords = new Set([
-  'true',
-  'false',
-  'null',
-  'in',
-  'as',
-  'break',
-  'const',
-  'continue',
-  'else',
-  'for',
-  'function',
-  'if',
-  'import',
-  'let',
-  'loop',
-  'package',
-  'namespace',
-  'return',
-  'var',
-  'void',
-  'while',
-])
 
 function checkApiVersion(errors: FieldErrors, apiVersion: string, path: string): void {
   const [version = '', group = '', ...more] = apiVersion.split('/').reverse()
@@ -83,7 +60,7 @@ export function checkPolicyMatching(errors: FieldErrors, spec: PolicySpec): void
 
 function checkVariableName(errors: FieldErrors, name: string, path: string): void {
   if (name.trim() === '') errors.required(path, 'name is not specified')
-  else if (!/^[_a-zA-Z]\w*$/.test(name) || reservedWords.has(name))
+  else if (!/^[_a-zA-Z]\w*$/.test(name) || keywords.has(name))
     errors.invalid(path, name, 'must be a valid CEL identifier')
 }
 

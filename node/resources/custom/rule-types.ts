@@ -5,6 +5,7 @@
 import { listIn, numberIn } from '../../objects/access.ts'
 import { requestBytesMost } from '../../cel/limits.ts'
 import type { SizeAt } from '../../cel/estimate.ts'
+import { keywords } from '../../cel/syntax.ts'
 import {
   boolType,
   bytesType,
@@ -33,33 +34,9 @@ export interface Declared {
   readonly fields?: ReadonlyMap<string, Declared>
 }
 
-const words: readonly string[] = [
-  'true',
-  'false',
-  'null',
-  'in',
-  'as',
-  'break',
-  'const',
-  'continue',
-  'else',
-  'for',
-  'function',
-  'if',
-  'import',
-  'let',
-  'loop',
-  'package',
-  'namespace',
-  'return',
-  'var',
-  'void',
-  'while',
-]
-
 /** A field's name as rules write it. */
 export function escapeName(name: string): string {
-  if (words.includes(name)) return `__${name}__`
+  if (keywords.has(name)) return `__${name}__`
   return name
     .replace(/__/g, '__underscores__')
     .replace(/\./g, '__dot__')
