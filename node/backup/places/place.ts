@@ -6,12 +6,6 @@ import { BucketPlace } from './bucket.ts'
 import { FolderPlace } from './folder.ts'
 import type { Place } from './types.ts'
 
-/** Names hold no folder, so that the same ones do everywhere. */
-const nameRule = /^[A-Za-z0-9][A-Za-z0-9._-]{0,200}$/
-
-/** Whether a file may have this name in a place. */
-export const isFileName = (name: string): boolean => nameRule.test(name)
-
 /** Whether it names a bucket and not a file or folder. */
 export const isBucket = (address: string): boolean => address.startsWith('s3:')
 

@@ -10,11 +10,8 @@ import type { Variables } from './proxy-settings.ts'
 /** Variables, one a line. Only root reads it, since it may have a password. The runtime's unit names it too. */
 export const proxyFile = '/etc/shoal/proxy.env'
 
-/** Files of PEM. */
+/** Files of PEM. The runtime's unit names it too. */
 export const authorityFolder = '/etc/shoal/authorities'
-
-/** SSL_CERT_DIR for programs written in Go. The runtime's unit says the same. */
-export const authorityFolders = `/etc/ssl/certs:${authorityFolder}`
 
 function unlessAbsent<T>(read: () => T, otherwise: T): T {
   try {

@@ -7,7 +7,7 @@ import https from 'node:https'
 import { isIP } from 'node:net'
 import { setTimeout as delay } from 'node:timers/promises'
 import { getCACertificates } from 'node:tls'
-import { authorityFolders, keptAuthorities, keptProxyVariables } from './kept-settings.ts'
+import { keptAuthorities, keptProxyVariables } from './kept-settings.ts'
 import { bareHost, liesIn, proxyFor, proxyVariables, speaksOfProxy, type Variables } from './proxy-settings.ts'
 
 /** Behind a proxy, DNS may not answer for outside names at all. */
@@ -78,21 +78,4 @@ export async function proxyTo(url: URL): Promise<URL | undefined> {
 export function machineAuthorities(): string {
   const all = [...getCACertificates('default'), ...getCACertificates('system'), ...keptAuthorities('/')]
   return [...new Set(all)].join('\n')
-}
-
-/**
- * Variables for a program written in Go, such as restic, that talks to this one server. They take the place of the
- * machine's own: spread them last. Throws SHOAL_BAD_PROXY.
- */
-export async function outsideEnvironment(server: string): Promise<{ readonly [name: string]: string }> {
-  const proxy = (await proxyTo(new URL(server)))?.href ?? ''
-  const emptied = proxyVariables.flatMap((name) => [name, name.toLowerCase()]).map((name) => [name, ''] as const)
-  const { SSL_CERT_FILE: file, NODE_EXTRA_CA_CERTS: nodesFile, SSL_CERT_DIR: folders } = process.env
-  return {
-    ...Object.fromEntries(emptied),
-    HTTP_PROXY: proxy,
-    HTTPS_PROXY: proxy,
-    SSL_CERT_FILE: file ?? nodesFile ?? '',
-    SSL_CERT_DIR: folders ?? authorityFolders,
-  }
 }

@@ -9,7 +9,7 @@ import { badArgument } from '../../../../node/cli/errors.ts'
 import { takeSurroundings } from '../../../../node/cli/installing/install.ts'
 import { createAuthority } from '../../../../node/identity/ca.ts'
 import {
-  authorityFolders,
+  authorityFolder,
   keptAuthorities,
   keptProxyVariables,
   proxyFile,
@@ -100,6 +100,6 @@ describe('cli / installing / proxy', () => {
       'utf8',
     ).split('\n')
     ok(lines.includes(`EnvironmentFile=-${proxyFile}`))
-    ok(lines.includes(`Environment=SSL_CERT_DIR=${authorityFolders}`))
+    ok(lines.includes(`Environment=SSL_CERT_DIR=/etc/ssl/certs:${authorityFolder}`))
   })
 })
