@@ -1,9 +1,6 @@
 // Named limits of identity: life times of certificates and invitations, and sizes of what strangers may send us.
 // What happens at each limit stands beside it; nothing here depends on the size of the cluster.
 
-/** Life of the CA certificates that earlier releases made. */
-export const caLifeDays = 3650
-
 /** The end of a certificate that has none (RFC 5280, 4.1.2.5). The CA's has none: it ends when the keys are rotated. */
 export const neverMs = Date.UTC(9999, 11, 31, 23, 59, 59)
 

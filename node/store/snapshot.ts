@@ -19,12 +19,6 @@ export interface ChunkPacker {
   expand(bytes: Uint8Array): Promise<Uint8Array>
 }
 
-/** Chunks as they are, for tests and the simulator: no thread pool, no chance. */
-export const plainChunks: ChunkPacker = {
-  pack: (chunk) => Promise.resolve(chunk),
-  expand: (bytes) => Promise.resolve(bytes),
-}
-
 const rowTag = 1
 const resultTag = 2
 const endTag = 3

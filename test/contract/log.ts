@@ -1,7 +1,7 @@
 // What every log must do, in files or in memory: give back what was saved, with later entries replacing earlier ones.
 import assert from 'node:assert/strict'
 import { seededRandom } from '../../protocol/base/random.ts'
-import { MemoryDisk } from '../../node/store/log/memory-log.ts'
+import { MemoryDisk } from '../support/peer/memory-log.ts'
 import type { Entry } from '../../protocol/message/entry.ts'
 import type { DurableLog, LogSave, RecoveredLog } from '../../node/store/log/types.ts'
 

@@ -1,4 +1,4 @@
-// The way between the peer's two threads: over a worker's port, or within one thread for tests. A message wakes the other
+// The way between the peer's two threads, over a worker's port. A message wakes the other
 // thread and costs more than what it says, so all of one turn travel as one.
 // Only whole buffers are transferred; a view into a larger one is copied, or the rest of its buffer would go as well.
 import type { MessagePort, Transferable, Worker } from 'node:worker_threads'
@@ -76,47 +76,5 @@ export function portLink<Out, In>(port: MessagePort | Worker, soon: (run: () => 
       port.removeAllListeners('message')
       return Promise.resolve()
     },
-  }
-}
-
-/** Two ends in one thread. Messages arrive later, never within `send`, as between real threads. */
-export function memoryLinks<A, B>(): { readonly left: Link<A, B>; readonly right: Link<B, A> } {
-  const toRight = new Channel<A>()
-  const toLeft = new Channel<B>()
-  return {
-    left: { send: (message) => toRight.push(message), onMessage: (receive) => toLeft.listen(receive), close: () => toLeft.close() },
-    right: { send: (message) => toLeft.push(message), onMessage: (receive) => toRight.listen(receive), close: () => toRight.close() },
-  }
-}
-
-class Channel<T> {
-  #waiting: T[] = []
-  #receive: ((message: T) => void) | undefined
-  #closed = false
-
-  push(message: T): void {
-    if (this.#closed) return
-    this.#waiting.push(message)
-    if (this.#waiting.length === 1) queueMicrotask(() => this.#drain())
-  }
-
-  listen(receive: (message: T) => void): void {
-    this.#receive = receive
-    this.#drain()
-  }
-
-  close(): Promise<void> {
-    this.#closed = true
-    this.#waiting = []
-    return Promise.resolve()
-  }
-
-  #drain(): void {
-    if (this.#receive === undefined) return
-    const batch = this.#waiting
-    this.#waiting = []
-    for (const message of batch) {
-      if (!this.#closed) this.#receive(message)
-    }
   }
 }

@@ -4,7 +4,7 @@ import type { AgreedState, NoAgreement, QuorumLoss } from '../../../node/base/ag
 import type { Clock } from '../../../node/base/clock.ts'
 import { defineError } from '../../../node/base/errors.ts'
 import { noMetrics } from '../../../node/base/metrics.ts'
-import { memoryStore } from '../../../node/store/memory.ts'
+import { memoryStore } from '../peer/memory-store.ts'
 import type { ChangeRecorder, StateStore } from '../../../node/store/types.ts'
 import { encodeTransaction } from '../../../protocol/message/codec.ts'
 import type { Transaction, TransactionResult } from '../../../protocol/message/transaction.ts'

@@ -7,7 +7,10 @@ import {
   signatureAlgorithm,
   webKeys,
 } from '../../../node/identity/ca.ts'
-import { backdateMs, caLifeDays } from '../../../node/identity/limits.ts'
+import { backdateMs } from '../../../node/identity/limits.ts'
+
+/** Life of the CA certificates that earlier releases made. */
+const caLifeDays = 3650
 
 /** One that was made at `madeMs`. */
 export async function datedAuthority(madeMs: number): Promise<KeyedCertificate> {

@@ -2,7 +2,7 @@
 import { noMetrics } from '../../../node/base/metrics.ts'
 import { peerKeyOf, putJson } from '../../../node/peer/records.ts'
 import { systemClock } from '../../../node/platform/clock.ts'
-import { memoryStore } from '../../../node/store/memory.ts'
+import { memoryStore } from './memory-store.ts'
 import type { PeerRecord } from '../../../protocol/engine/types.ts'
 import { encodeTransaction } from '../../../protocol/message/codec.ts'
 import type { Transaction, TransactionResult, Write } from '../../../protocol/message/transaction.ts'

@@ -7,7 +7,7 @@ import { readWriteAnswer, writeQuestion } from '../../../../node/peer/guests/wri
 import { dataKeyKeyOf, isWitnessed, parseObject, peerKeyOf, putJson, readPeers } from '../../../../node/peer/records.ts'
 import { withOwnRevision } from '../../../../node/peer/writes/own-revision.ts'
 import { systemClock } from '../../../../node/platform/clock.ts'
-import { memoryStore } from '../../../../node/store/memory.ts'
+import { memoryStore } from '../../../support/peer/memory-store.ts'
 import { thinEntry } from '../../../../node/store/partial.ts'
 import { encodeTransaction } from '../../../../protocol/message/codec.ts'
 import type { Transaction, TransactionResult } from '../../../../protocol/message/transaction.ts'

@@ -20,7 +20,7 @@ import {
   upgradeKey,
 } from '../../../../node/peer/records.ts'
 import { systemClock } from '../../../../node/platform/clock.ts'
-import { memoryStore } from '../../../../node/store/memory.ts'
+import { memoryStore } from '../../../support/peer/memory-store.ts'
 import { maxMembers } from '../../../../protocol/membership/limits.ts'
 import { AgreedTable } from '../../../support/peer/agreed-table.ts'
 

@@ -19,7 +19,7 @@ import {
   upgradeReportsPrefix,
 } from '../../../../node/peer/records.ts'
 import type { Reply } from '../../../../node/peer/writes/asking.ts'
-import { memoryStore } from '../../../../node/store/memory.ts'
+import { memoryStore } from '../../../support/peer/memory-store.ts'
 import { sizeLevel } from '../../../../protocol/base/levels.ts'
 import { memberIn } from '../../../../protocol/membership/large/verdicts.ts'
 import type { Write } from '../../../../protocol/message/transaction.ts'

@@ -13,7 +13,7 @@ import { keysNotReplaced, noSigner } from '../../../../node/peer/errors.ts'
 import { initCluster } from '../../../../node/peer/joining/new-cluster.ts'
 import { authorityKey, parseObject, tokenKeyKey } from '../../../../node/peer/records.ts'
 import { systemClock } from '../../../../node/platform/clock.ts'
-import { memoryStore } from '../../../../node/store/memory.ts'
+import { memoryStore } from '../../../support/peer/memory-store.ts'
 import { eventually } from '../../../support/eventually.ts'
 import { TestCluster, type TestPeer } from '../../../support/peer/peers.ts'
 

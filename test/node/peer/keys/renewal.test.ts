@@ -13,7 +13,7 @@ import { Renewal, renewalReason, renewCertificates, servesUnder } from '../../..
 import { encodeTransaction } from '../../../../protocol/message/codec.ts'
 import { noMetrics } from '../../../../node/base/metrics.ts'
 import { systemClock } from '../../../../node/platform/clock.ts'
-import { memoryStore } from '../../../../node/store/memory.ts'
+import { memoryStore } from '../../../support/peer/memory-store.ts'
 import { AgreedTable } from '../../../support/peer/agreed-table.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 import { eventually } from '../../../support/eventually.ts'

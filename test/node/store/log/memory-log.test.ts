@@ -1,7 +1,7 @@
 // The twin in memory keeps the contract of logs, and loses what was not synced.
 import assert from 'node:assert/strict'
 import { storeClosed } from '../../../../node/store/errors.ts'
-import { MemoryDisk } from '../../../../node/store/log/memory-log.ts'
+import { MemoryDisk } from '../../../support/peer/memory-log.ts'
 import { describeLog, range, save, shown } from '../../../contract/log.ts'
 
 describe('store / log / memory', () => {

@@ -1,9 +1,9 @@
-// The log's twin in memory, for tests and the simulator. It keeps what was synced and what was not apart: a crash loses what
+// The log's twin in memory, for tests. It keeps what was synced and what was not apart: a crash loses what
 // was not, and a new log opens from what is left. Syncs happen when the test says so, or at once.
 import { assert } from '../../../protocol/base/assert.ts'
-import { storeClosed } from '../errors.ts'
+import { storeClosed } from '../../../node/store/errors.ts'
 import { emptyHardState, emptyMark, type Entry } from '../../../protocol/message/entry.ts'
-import type { DurableLog, LogSave, RecoveredLog } from './types.ts'
+import type { DurableLog, LogSave, RecoveredLog } from '../../../node/store/log/types.ts'
 
 /** What survives a crash; the "disk" of one peer in memory. */
 export class MemoryDisk {

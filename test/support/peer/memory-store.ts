@@ -1,13 +1,19 @@
-// The store's twin without a disk: the same state, gone with the process. For tests and the simulator, where a crash is
+// The store's twin without a disk: the same state, gone with the process. For tests, where a crash is
 // played by keeping or dropping the store. What is applied counts as durable at once.
-import { snapshotRefused } from './errors.ts'
-import { LocalState } from './local-state.ts'
-import { thinMachine, type Keeps } from './partial.ts'
-import { plainChunks, snapshotSink, snapshotSource } from './snapshot.ts'
-import type { Entry, SnapshotMark } from '../../protocol/message/entry.ts'
-import type { ProposalId, TransactionResult } from '../../protocol/message/transaction.ts'
-import type { LocalStateDeps } from './local-state.ts'
-import type { AppliedCommand, ChangeRecorder, SnapshotSink, SnapshotSource, StateStore } from './types.ts'
+import { snapshotRefused } from '../../../node/store/errors.ts'
+import { LocalState } from '../../../node/store/local-state.ts'
+import { thinMachine, type Keeps } from '../../../node/store/partial.ts'
+import { type ChunkPacker, snapshotSink, snapshotSource } from '../../../node/store/snapshot.ts'
+import type { Entry, SnapshotMark } from '../../../protocol/message/entry.ts'
+import type { ProposalId, TransactionResult } from '../../../protocol/message/transaction.ts'
+import type { LocalStateDeps } from '../../../node/store/local-state.ts'
+import type { AppliedCommand, ChangeRecorder, SnapshotSink, SnapshotSource, StateStore } from '../../../node/store/types.ts'
+
+/** Chunks as they are: no thread pool, no chance. */
+const plainChunks: ChunkPacker = {
+  pack: (chunk) => Promise.resolve(chunk),
+  expand: (bytes) => Promise.resolve(bytes),
+}
 
 /** An empty store in memory; `recorder` hears what is applied. */
 export function memoryStore(deps: LocalStateDeps, recorder?: Pick<ChangeRecorder, 'add'>): StateStore {
