@@ -4,9 +4,10 @@
 import { has, isEqual, mapField, objectIn, objectsIn, stringIn, withFields } from '../objects/access.ts'
 import { isObject, metadataOf } from '../objects/encoding.ts'
 import type { Json, JsonObject } from '../objects/json.ts'
+import { withFormerUid } from '../objects/logs/history.ts'
 import type { Shape } from '../objects/patch/shape.ts'
 import { differences, takeBack, type FieldDifference } from '../objects/patch/take-back.ts'
-import { kindOf } from '../objects/returning/as-new.ts'
+import { asNew, kindOf, withOwners } from '../objects/returning/as-new.ts'
 import { planReturn, inOrder, type Return, type ReturnPlan } from '../objects/returning/plan.ts'
 import { undeletedAnnotation } from '../objects/volumes/deleted.ts'
 import { awaitedBy, restoringFrom, unnamedPlaceholder } from '../copies/api.ts'
@@ -189,11 +190,11 @@ function planComebacks(
     if (own?.kind === 'going') return { ...one, note: 'what is kept of its data is known once its volume is gone' }
     return own?.kind === 'lost' ? { ...one, note: own.note } : one
   }
-  const withOwners = (one: Comeback): Comeback => {
+  const withFormerOwners = (one: Comeback): Comeback => {
     const own = owners.get(one.uid) ?? []
     return own.length === 0 ? one : { ...one, owners: own }
   }
-  return { returns: returns.map(withData).map(withOwners), left }
+  return { returns: returns.map(withData).map(withFormerOwners), left }
 }
 
 /** A volume that is deleted with its claim comes and goes with that claim, and is no step of its own. */
@@ -231,6 +232,12 @@ function remadeWithoutData(
   return { object: now, uid: uidOf(before), data, successor: now, note }
 }
 
+/** Whether `now` is what an earlier undo has made of `before`. It differs in UIDs, and in what the cluster assigns. */
+function hasReturned(before: JsonObject, now: JsonObject): boolean {
+  const comparable = (object: JsonObject) => written(withOwners(asNew(object), () => ''))
+  return isEqual(comparable(withFormerUid(before, uidOf(before))), comparable(now))
+}
+
 /** Plans to take changes back. */
 export function planUndo(states: readonly ObjectStates[], view: UndoView, isForced: boolean): UndoPlan {
   const gone: JsonObject[] = []
@@ -263,6 +270,7 @@ export function planUndo(states: readonly ObjectStates[], view: UndoView, isForc
     } else if (before !== undefined) {
       // Its controller has made it again, for what is there now.
       if (objectsIn(now, 'metadata', 'ownerReferences').some((owner) => owner['controller'] === true)) continue
+      if (hasReturned(before, now)) continue
       // Made again since: it is as it was, or somebody else's.
       const { revision } = revise({ ...state, after: now }, isForced)
       if (revision !== undefined && isForced) revisions.push(revision)

@@ -87,6 +87,22 @@ describe('undo / undo plan', () => {
     })
   }
 
+  it('finds no conflict in what an earlier run of the same undo has recreated', () => {
+    const namespace = (metadata = {}) => ({ ...thing('shop', {}, metadata), kind: 'Namespace' })
+    const pod = (nodeName: string) => ({ ...thing('p', {}), kind: 'Pod', spec: { nodeName } })
+    const ownedByUid = (uid: string) => thing('a', {}, { ownerReferences: [{ name: 'web', uid }] })
+    const returned = { uid: 'new', annotations: { 'shoal.dev/former-uids': 'uid-shop' } }
+    const states = [
+      { before: namespace(), now: namespace(returned) },
+      { before: pod('alpha'), now: pod('beta') },
+      { before: ownedByUid('old'), now: ownedByUid('new') },
+    ]
+    deepEqual(said(plan(states)), [])
+    deepEqual(said(plan(states, true)), [])
+    const relabelled = namespace({ ...returned, labels: { team: 'b' } })
+    deepEqual(said(plan([{ before: namespace(), now: relabelled }])), ['it was made again'])
+  })
+
   it('of what somebody owned: only with its owner', () => {
     const [orphan, child, grandchild] = [
       thing('orphan', {}, ownedBy('web')),
