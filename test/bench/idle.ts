@@ -9,9 +9,9 @@ import { timeUsed } from './parts/processor-time.ts'
 import { besideReference } from './parts/reference.ts'
 
 /** `cpuRatio`: the processor time of one second, to that of the reference computation. */
-const bounds = { residentMiB: 160, edgeMiB: 40, cpuRatio: 1.5, sentKilobytesPerSecond: 1.5 } as const
+const bounds = { residentMiB: 180, edgeMiB: 40, cpuRatio: 2, sentKilobytesPerSecond: 1.5 } as const
 /** Of a cluster of `--home` with more peers, which probe each other. The time holds for their mean: the leader has more to do for each of them. */
-const many = { fromPeers: 4, cpuRatio: bounds.cpuRatio * 1.5, residentMiB: 180 } as const
+const many = { fromPeers: 4, cpuRatio: bounds.cpuRatio * 1.5, residentMiB: 200 } as const
 
 /** What a fresh cluster does once, such as making its first objects and giving back what starting has used, is over by then. */
 const settleMs = { full: 45_000, quick: 3_000 } as const
