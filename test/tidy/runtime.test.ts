@@ -9,7 +9,8 @@ const page = readFileSync(join(root, 'docs/internals/runtime.md'), 'utf8')
 
 const signs = {
   // Event handlers and an agent's createConnection are meant to be assigned.
-  'replaces a method': /^ *(?!this\.)\w+\.(?!on|createConnection)\w+ = (new Proxy|(async )?\([^(\n]*\) =>)|Reflect\.set\(/m,
+  'replaces a method':
+    /^ *(?!this\.)\w+\.(?!on|createConnection)\w+ = (new Proxy|(async )?\([^(\n]*\) =>)|Reflect\.set\(/m,
   'changes a built-in': /Object\.(assign|defineProperty)\((\w+\.prototype|globalThis|document|process|os|fs),/,
   'reads a private field': /Reflect\.get\(\w+, '_|process\.binding/,
   'emits an event in the name of Node': /\.emit\('(listening|data|end)'/,

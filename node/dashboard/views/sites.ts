@@ -20,6 +20,7 @@ const ingresses = { kind: 'Ingress', root: '/apis/networking.k8s.io/v1', resourc
 
 const states = {
   broken: { tone: 'bad', word: 'In trouble' },
+  warning: { tone: 'busy', word: 'Degraded' },
   waiting: { tone: 'busy', word: 'Waiting' },
   note: { tone: 'good', word: 'Served' },
 } as const satisfies { readonly [level: string]: Health }
