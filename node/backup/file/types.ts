@@ -36,14 +36,16 @@ export interface BackupHead {
   readonly images?: { readonly saved: number; readonly lacking: number }
 }
 
-/** The data of a claim. It lies beside the file, in a repository of restic. */
+/** The data of a claim or host folder. It lies beside the file, in a repository of restic. */
 export interface BackupVolume {
-  /** `namespace/name`. */
+  /** `namespace/name`, or `namespace/node:/path` for a host folder (`folderIn`). */
   readonly claim: string
   /** With `lack` it is an earlier one, if there was any. */
   readonly copy?: Omit<Copy, 'holder'> | undefined
   /** Why no copy was made for this backup. */
   readonly lack?: string | undefined
+  /** The files that the copy leaves out (objects/volumes/exclusions.ts). */
+  readonly exclude?: readonly string[] | undefined
 }
 
 /** An object, by its key in the state. */

@@ -1,6 +1,6 @@
 // "Take a copy now": how a move or a backup asks that of a volume, also of one that has no copies otherwise. Each asker
 // has an annotation of its own on the PersistentVolume; the answer stands in the record (copies.ts). Pure.
-import { isTrue, numberIn, stringIn } from '../../objects/access.ts'
+import { isTrue, numberIn, stringIn, stringsIn } from '../../objects/access.ts'
 import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
 import type { Json } from '../../objects/json.ts'
 import { storedIn, storedText, unlessEmpty } from './stored.ts'
@@ -23,6 +23,8 @@ export interface CopyRequest {
    * No Pod has the volume for as long as the request stands, so its folder is read as it is, and takes no further room.
    */
   readonly isStill?: boolean | undefined
+  /** The files that this copy leaves out (objects/volumes/exclusions.ts). */
+  readonly exclude?: readonly string[] | undefined
 }
 
 /** The name of an asker's annotation. Whoever needs its copies no more removes it. */
@@ -41,6 +43,7 @@ export const requestIn = (value: Json | undefined, by: string): CopyRequest => (
   keep: numberIn(value, 'keep'),
   isLast: isTrue(value, 'isLast') || undefined,
   isStill: isTrue(value, 'isStill') || undefined,
+  ...(stringsIn(value, 'exclude').length === 0 ? {} : { exclude: stringsIn(value, 'exclude') }),
 })
 
 /** The requests that stand on a volume, answered or not. */

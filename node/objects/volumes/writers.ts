@@ -1,5 +1,6 @@
 // Which files a Pod writes that outlast it, and whether two Pods write the same ones. Pure.
 import type { Container, PodSpec, Volume } from '../generated/core-v1.ts'
+import { segmentsOf } from './host-folders.ts'
 
 /** Paths that every machine has, and in which no service keeps its data. */
 const systemFolder =
@@ -66,8 +67,6 @@ function writableMounts(pod: Writer): readonly WritableMount[] {
     }),
   )
 }
-
-const segmentsOf = (path: string): readonly string[] => path.split('/').filter((part) => part !== '' && part !== '.')
 
 function overlap(one: Location, other: Location): boolean {
   if (one.kind !== other.kind || (one.owner ?? other.owner) !== (other.owner ?? one.owner)) return false
