@@ -64,7 +64,14 @@ for (const commit of [firstReleasedCommit, releasedCommit]) {
           await site.switchOff(site.server)
           await site.cluster.local.startMachine(site.server)
         })
-        await site.cluster.kubectl.ok(['wait', '--for=condition=Ready', 'pods', '--all', '-A', '--timeout=120s'])
+        await site.cluster.kubectl.ok([
+          'wait',
+          '--for=condition=Available',
+          'deployments',
+          '--all',
+          '-A',
+          '--timeout=55s',
+        ])
         await until('the published port to answer', async () => (await portUser()) !== '')
       })
       equal(await portUser(), 'older')
