@@ -1,7 +1,7 @@
 // What has to be done to take changes back: objects that were deleted return, changed ones get their fields back, and
 // those that were made go. What somebody else has changed since is a conflict and stays as it is, unless the caller
 // says otherwise. Pure.
-import { has, isEqual, mapField, objectIn, objectsIn, stringIn, withFields } from '../objects/access.ts'
+import { has, isEqual, mapField, objectIn, objectsIn, stringIn, valueIn, withFields } from '../objects/access.ts'
 import { isObject, metadataOf } from '../objects/encoding.ts'
 import type { Json, JsonObject } from '../objects/json.ts'
 import { withFormerUid } from '../objects/logs/history.ts'
@@ -104,7 +104,10 @@ function revise(
   if (now === undefined || (present !== undefined && isEqual(wanted, present)))
     return { revision: undefined, conflicts: told }
   const { apiVersion, kind } = now
-  const metadata = withFields(metadataOf(wanted), { resourceVersion: stringIn(now, 'metadata', 'resourceVersion') })
+  const metadata = withFields(metadataOf(wanted), {
+    resourceVersion: stringIn(now, 'metadata', 'resourceVersion'),
+    managedFields: valueIn(before, 'metadata', 'managedFields'),
+  })
   return {
     revision: {
       object: withFields(wanted, { apiVersion, kind, metadata }),
@@ -273,9 +276,9 @@ export function planUndo(states: readonly ObjectStates[], view: UndoView, isForc
       if (hasReturned(before, now)) continue
       // Made again since: it is as it was, or somebody else's.
       const { revision } = revise({ ...state, after: now }, isForced)
-      if (revision !== undefined && isForced) revisions.push(revision)
-      else if (revision !== undefined)
-        conflicts.push({ object: now, why: `it was made again${since === undefined ? '' : `: ${since}`}` })
+      if (revision === undefined) continue
+      if (isForced) revisions.push(revision)
+      else conflicts.push({ object: now, why: `it was made again${since === undefined ? '' : `: ${since}`}` })
     } else if (isForced || (isSameObject(after, now) && since === undefined)) removals.push(now)
     else if (after !== undefined) conflicts.push({ object: now, why: since ?? 'it was deleted and made again since' })
   }

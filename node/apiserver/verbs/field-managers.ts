@@ -4,6 +4,7 @@
 import { claimFields as claim } from '../../objects/managed-fields.ts'
 import type { WriteFacts } from '../../objects/managed-fields.ts'
 import type { JsonObject } from '../../objects/json.ts'
+import { returnFields } from '../../objects/returning/field-managers.ts'
 import { type Doors, resetFields } from '../../resources/reset-fields.ts'
 import { formOf } from '../bodies/body.ts'
 import type { BodyKind } from '../bodies/body.ts'
@@ -25,5 +26,6 @@ export function writeFacts(kind: ManagedKind, options: WriteOptions, operation: 
 export function claimFields(
   kind: ManagedKind, old: JsonObject | undefined, object: JsonObject, options: WriteOptions, subresource: string, nowMs: number,
 ): JsonObject {
-  return claim(object, old, writeFacts(kind, options, 'Update', subresource, nowMs))
+  const facts = writeFacts(kind, options, 'Update', subresource, nowMs)
+  return options.wasStored === true ? returnFields(object, old, facts) : claim(object, old, facts)
 }

@@ -15,6 +15,8 @@ export interface WriteOptions {
   /** Who owns the fields that this write sets. */
   readonly fieldManager: string
   readonly force: boolean
+  /** The body is an earlier state of the object, and names the managers of its fields. */
+  readonly wasStored?: boolean
 }
 
 export type OptionsKind = 'CreateOptions' | 'UpdateOptions' | 'PatchOptions' | 'DeleteOptions'
@@ -40,6 +42,7 @@ export function readWriteOptions(call: Call, kind: OptionsKind, apply = false): 
     fieldValidation: validation === 'Ignore' || validation === 'Strict' ? validation : 'Warn',
     fieldManager: manager === '' ? managerOfAgent(call.userAgent) : manager,
     force: force !== null && truthy(force),
+    wasStored: call.wasStored !== undefined,
   }
 }
 

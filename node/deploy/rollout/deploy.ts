@@ -241,10 +241,16 @@ export async function deployUnderLock(
     plan.leaving.filter((object) => kept?.has(keyOf(object)) !== true),
   )
   for (const { workload } of tolerated) await deps.explain(workload)
+  // A workload keeps the volumes that somebody has added with kubectl.
+  const { workloads } = await readRunning(steady)
   return {
     hasChanged,
     unwell: namesOf(tolerated),
-    unusedVolumes: unusedVolumes({ wanted: conversion.objects, live, inactive: conversion.inactive }),
+    unusedVolumes: unusedVolumes({
+      wanted: [...conversion.objects, ...workloads],
+      live,
+      inactive: conversion.inactive,
+    }),
   }
 }
 

@@ -99,6 +99,44 @@ describe('undo / desk', function () {
   beforeEach(() => kubectl('create namespace shop'))
   afterEach(() => kubectl('delete namespace shop --ignore-not-found'))
 
+  describe('returns fields to their managers, so that a server-side apply changes and removes them', () => {
+    const applyAs = (manager: string, object: JsonObject) =>
+      kubectl(`apply --server-side --field-manager ${manager} -f -`, object)
+    const data = async () => JSON.parse(await kubectl('get -n shop configmap/a -o json')).data
+    const withVolumes = (...names: string[]) => {
+      const volumes = names.map((name) => ({ name, persistentVolumeClaim: { claimName: name } }))
+      const spec = { containers: [{ name: 'main', image: 'web:1' }], volumes }
+      return workload('Deployment', 'db', { replicas: 0, template: { metadata: { labels: { app: 'db' } }, spec } })
+    }
+    const volumes = () => kubectl('get -n shop deployment/db -o jsonpath={.spec.template.spec.volumes[*].name}')
+
+    for (const [mistake, make] of [
+      ['deletion', () => kubectl('delete -n shop deployment/db')],
+      ['change', () => applyAs('ci', withVolumes('wrong'))],
+    ] as const) {
+      it(`after a ${mistake}`, async () => {
+        await applyAs('ci', withVolumes('old'))
+        await make()
+        await undo()
+        equal(await volumes(), 'old')
+        await applyAs('ci', withVolumes('new'))
+        equal(await volumes(), 'new')
+      })
+    }
+
+    it('and leaves later fields with theirs', async () => {
+      await applyAs('ci', map('a', { changed: '1', removed: '1', untouched: '1' }))
+      await applyAs('ci', map('a', { changed: '2', untouched: '1' }))
+      const mistake = await last()
+      await applyAs('operator', map('a', { later: '1' }))
+      await undo({ what: String(mistake?.id) })
+      await applyAs('ci', map('a', { changed: '3' }))
+      deepEqual(await data(), { changed: '3', later: '1' })
+      await applyAs('operator', map('a', {}))
+      deepEqual(await data(), { changed: '3' })
+    })
+  })
+
   it('tells who did what, one line for each call of kubectl', async () => {
     await apply(map('a', { x: '1' }), map('b', { x: '1' }))
     await apply(map('a', { x: '2' }), map('b', { x: '1' }))

@@ -94,6 +94,7 @@ describe('undo / undo plan', () => {
     const returned = { uid: 'new', annotations: { 'shoal.dev/former-uids': 'uid-shop' } }
     const states = [
       { before: namespace(), now: namespace(returned) },
+      { before: namespace(), now: namespace({ uid: 'made-by-hand' }) },
       { before: pod('alpha'), now: pod('beta') },
       { before: ownedByUid('old'), now: ownedByUid('new') },
     ]

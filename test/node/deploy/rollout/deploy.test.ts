@@ -111,6 +111,15 @@ describe('deploy / rollout / deploy', function () {
     deepEqual((await bench.deploy({ web: web('1') })).unusedVolumes, ['data'])
   })
 
+  it('does not call a volume unused that was added to a service with kubectl', async () => {
+    await bench.deploy({ web: web('1'), db: db('1') })
+    const volumes = [{ name: 'by-hand', persistentVolumeClaim: { claimName: 'data' } }]
+    await bench.client
+      .resource(deployments)
+      .patch('web', bench.namespace, { spec: { template: { spec: { volumes } } } })
+    deepEqual((await bench.deploy({ web: web('1') })).unusedVolumes, [])
+  })
+
   it('hands a published port on before the Pods of a renamed service end', async () => {
     const published = { image: '1', ports: ['8080:80'] }
     await bench.deploy({ web: published })
