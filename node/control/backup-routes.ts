@@ -11,7 +11,7 @@ import { checkVolumesLevel } from '../backup/state/saving.ts'
 import { readScheduleRecord, scheduleRecordWrite } from '../backup/state/scheduled.ts'
 import { saveSingle } from '../backup/state/single.ts'
 import { type Sealed, takeBackup, type TakingParts } from '../backup/state/taking.ts'
-import { passphraseHeader, placeHeader } from '../base/control.ts'
+import { passphraseHeader, placeHeader, type RestoreReport } from '../base/control.ts'
 import { ifNotFound } from '../client/errors.ts'
 import { secrets } from '../client/resource-types.ts'
 import { agreedLevel } from '../peer/writes/feature-levels.ts'
@@ -24,8 +24,29 @@ const listSnapshots: ListSnapshots = async (...asked) =>
 const sealedIn = ({ passphrase, keys }: Requests['backup']['body']): Sealed | undefined =>
   passphrase === undefined ? undefined : { passphrase, withKeys: keys }
 
+type Parts = TakingParts & Omit<RestoringParts, 'listSnapshots'>
+
+async function restore(parts: Parts, { query, headers, stream, caller }: Requests['restore']): Promise<RestoreReport> {
+  const source = headers[placeHeader]
+  // If the command's folder is connected to another peer, its data must not be taken for missing.
+  if (source?.['to']?.startsWith(clientScheme) === true) await openPlace(source['to'], source)
+  return restoreBackup({ ...parts, listSnapshots }, stream, {
+    user: caller?.name,
+    namespace: query.namespace,
+    selector: query.selector,
+    passphrase: headers[passphraseHeader],
+    isTrial: query.trial,
+    mayChange: query.change,
+    withoutSecrets: query['without-secrets'],
+    takesKeys: query.keys,
+    source,
+    wantsNewest: query.newest,
+    withoutVolumes: query['without-volumes'],
+  })
+}
+
 /** Routes of `shoal backup` and `shoal restore`. */
-export function backupRoutes(parts: TakingParts & Omit<RestoringParts, 'listSnapshots'>): ControlRoutes {
+export function backupRoutes(parts: Parts): ControlRoutes {
   return handling({
     backup: async ({ body }) => {
       const { content } = await takeBackup(parts, sealedIn(body))
@@ -51,24 +72,8 @@ export function backupRoutes(parts: TakingParts & Omit<RestoringParts, 'listSnap
         .resource(secrets)
         .delete(scheduleSecret.name, scheduleSecret.namespace)
         .then(() => undefined, ifNotFound(undefined)),
-    restore: async ({ query, headers, stream, caller }) => {
-      const source = headers[placeHeader]
-      // If the command's folder is connected to another peer, its data must not be taken for missing.
-      if (source?.['to']?.startsWith(clientScheme) === true) await openPlace(source['to'], source)
-      return restoreBackup({ ...parts, listSnapshots }, stream, {
-        user: caller?.name,
-        namespace: query.namespace,
-        selector: query.selector,
-        passphrase: headers[passphraseHeader],
-        isTrial: query.trial,
-        mayChange: query.change,
-        withoutSecrets: query['without-secrets'],
-        takesKeys: query.keys,
-        source,
-        wantsNewest: query.newest,
-        withoutVolumes: query['without-volumes'],
-      })
-    },
+    restore: (request) => restore(parts, request),
+    restoreV2: (request) => restore(parts, request),
     fillingVolumes: () => fillingVolumes(parts),
   })
 }

@@ -100,6 +100,26 @@ const sealFields = { passphrase: optionalText, keys: flag }
 /** Whoever has the cluster's keys, or chooses them, can sign any credential. */
 const ifWithKeys = ({ keys }: { readonly keys: boolean }): string | undefined => (keys ? '--keys' : undefined)
 
+const restoreRoute = (target: '/restore' | '/restore/v2') =>
+  route('POST', target, {
+    access: 'administrator',
+    scope: 'cluster',
+    query: {
+      namespace: optionalText,
+      selector: optionalText,
+      trial: presenceFlag,
+      change: presenceFlag,
+      keys: presenceFlag,
+      'without-secrets': presenceFlag,
+      'without-volumes': presenceFlag,
+      newest: presenceFlag,
+    },
+    headers: { [passphraseHeader]: optional(encodedText), [placeHeader]: optional(encodedTextsByName) },
+    needsOwner: ({ query }) => ifWithKeys(query),
+    destroys: "with change, what was changed since the backup; with keys, the cluster's keys",
+    answer: value<RestoreReport>(),
+  })
+
 /** All routes. */
 export const controlRoutes = {
   // Membership of this node.
@@ -306,24 +326,9 @@ export const controlRoutes = {
     scope: 'cluster',
     destroys: 'the schedule',
   }),
-  restore: route('POST', '/restore', {
-    access: 'administrator',
-    scope: 'cluster',
-    query: {
-      namespace: optionalText,
-      selector: optionalText,
-      trial: presenceFlag,
-      change: presenceFlag,
-      keys: presenceFlag,
-      'without-secrets': presenceFlag,
-      'without-volumes': presenceFlag,
-      newest: presenceFlag,
-    },
-    headers: { [passphraseHeader]: optional(encodedText), [placeHeader]: optional(encodedTextsByName) },
-    needsOwner: ({ query }) => ifWithKeys(query),
-    destroys: "with change, what was changed since the backup; with keys, the cluster's keys",
-    answer: value<RestoreReport>(),
-  }),
+  restore: restoreRoute('/restore'),
+  // For requests with a field that 0.2.0 would ignore. It does not know this path, and so changes nothing.
+  restoreV2: restoreRoute('/restore/v2'),
   fillingVolumes: route('GET', '/restore/volumes', {
     access: 'administrator',
     scope: 'cluster',

@@ -49,3 +49,6 @@ export const durationsLevel = 10
 
 /** Every member knows which Pods run without a lease, and keeps them running without a quorum. */
 export const servingLevel = 10
+
+/** Every member keeps a cluster passive during the rehearsal of a restore. */
+export const rehearsalLevel = 11

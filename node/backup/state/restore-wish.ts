@@ -3,6 +3,8 @@ import type { Place } from '../restoring/staying.ts'
 import { type LabelSelector, parseLabelSelector } from '../../objects/selector.ts'
 import { badSelector } from '../errors.ts'
 import type { PlaceFields } from './place-secrets.ts'
+import type { Backup } from '../file/types.ts'
+import type { Candidate } from '../restoring/order.ts'
 
 /** What is to be restored, and how. */
 export interface RestoreWish {
@@ -26,6 +28,14 @@ export interface RestoreWish {
   readonly wantsNewest?: boolean | undefined
   /** Claims whose data is not found begin empty; otherwise nothing is done if there are such. */
   readonly withoutVolumes?: boolean | undefined
+}
+
+/** Checks that the caller adds to a restore. Each may refuse it by throwing. */
+export interface Review {
+  /** Called before anything is changed, also in a dry run. */
+  selected(backup: Backup, wanted: readonly Candidate[]): Promise<void>
+  /** Called when the images are there, before the first object is written. `reverted` will be overwritten. */
+  beforeWriting(reverted: readonly Candidate[]): Promise<void>
 }
 
 /** What is in another namespace does not matter. */

@@ -50,7 +50,7 @@ import { isForData, RestoredData } from './restoring-data.ts'
 import { checkVolumesLevel } from './saving.ts'
 import { scheduleSecretKey } from './scheduled.ts'
 import { namespaceKey, prepare, type Prepared } from './writes.ts'
-import { mayNeed, type RestoreWish, selectorIn } from './restore-wish.ts'
+import { mayNeed, type RestoreWish, type Review, selectorIn } from './restore-wish.ts'
 import { Returning } from './returning.ts'
 
 export interface RestoringParts {
@@ -69,6 +69,7 @@ export interface RestoringParts {
   readonly images?: OpenImages | undefined
   /** The cluster's; `earlierNetwork` when absent. */
   readonly ranges?: ObjectRanges | undefined
+  readonly review?: Review | undefined
 }
 
 /**
@@ -175,6 +176,7 @@ class Restorer {
 
   async run(): Promise<RestoreReport> {
     const wanted = await this.#data.find(await this.#candidates())
+    await this.#parts.review?.selected(this.#backup, wanted)
     const owned = new Set(wanted.filter((one) => isOwnedClaim(one) && this.#parts.store.get(one.key) === undefined))
     const ordered = await inOrder(
       wanted.map((one) => (owned.has(one) ? disowned(one) : one)),
@@ -354,6 +356,7 @@ class Restorer {
   }
 
   async #act(planned: readonly Planned[], owned: readonly Candidate[]): Promise<void> {
+    await this.#parts.review?.beforeWriting(planned.filter(({ kind }) => kind === 'change').map((one) => one.candidate))
     let waiting: Prepared[] = []
     let waitingBytes = 0
     const flush = async (): Promise<void> => {

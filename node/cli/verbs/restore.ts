@@ -13,7 +13,7 @@ import { badArgument } from '../errors.ts'
 import { askPassphrase, passphraseFlag, passphraseInFile } from '../passphrase.ts'
 import { targetFlags } from '../remote/flags.ts'
 import { requireOwnMachine } from '../target.ts'
-import { type CliContext, defineVerb, type Flags } from '../verb.ts'
+import { type CliContext, defineVerb, type Flags, givenFlags } from '../verb.ts'
 import { awaitData } from './backups/filling.ts'
 import { migrationNote } from './backups/notes.ts'
 import { askWithPlace, type SharedPlace, withSharedPlace } from './backups/sharing.ts'
@@ -30,6 +30,9 @@ const restoreFlags = [
   ...targetFlags,
 ] as const
 type RestoreFlags = Flags<typeof restoreFlags>
+
+/** The flags that a daemon of 0.2.0 would ignore. */
+const needsV2: readonly (keyof RestoreFlags)[] = []
 
 /** While it reads and writes, the daemon says nothing. */
 const silenceMs = 3_600_000
@@ -123,7 +126,8 @@ async function restore(
   const isTrial = flags.dryRun === true
   const headers = { [passphraseHeader]: passphrase, [placeHeader]: place?.fields }
   const ask = async (mayChange: boolean): Promise<RestoreReport> => {
-    const request = controlRoutes.restore.request({
+    const route = givenFlags(flags, needsV2).length > 0 ? controlRoutes.restoreV2 : controlRoutes.restore
+    const request = route.request({
       query: {
         namespace: flags.namespace,
         selector: flags.selector,

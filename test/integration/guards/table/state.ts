@@ -152,7 +152,7 @@ export const stateGuards: readonly Guard<NodeBench>[] = [
     role,
     needs: ['--yes'],
     unless: ['--dry-run'],
-    routes: ['POST /restore'],
+    routes: ['POST /restore', 'POST /restore/v2'],
     effect: 'overwrites objects',
     arrange: async (node) => {
       await created(node, 'restored')
