@@ -9,7 +9,13 @@ import type { Seal } from './types.ts'
 
 const tagBytes = 16
 const blockSize = 8
-/** Each takes 128 MiB, and a small node has no room for several. */
+/**
+ * For small nodes: 16 MiB, five times in a row. OWASP's Password Storage Cheat Sheet lists this beside one pass over
+ * 128 MiB. Releases up to 0.2.0 cannot derive such a key.
+ */
+export const lowMemoryCost = 14
+const lowMemoryPasses = 5
+/** Each can take 128 MiB, and a small node has no room for several. */
 const derivations = new Slots(1)
 
 /** Throws SHOAL_BAD_PASSPHRASE for one that is too short. */
@@ -18,25 +24,27 @@ export function checkPassphrase(passphrase: string): void {
 }
 
 /** A new seal. Throws as `checkPassphrase`. */
-export function newSeal(passphrase: string): Seal {
+export function newSeal(passphrase: string, cost = passphraseCost): Seal {
   checkPassphrase(passphrase)
-  return { salt: randomBytes(16).toString('base64'), cost: passphraseCost }
+  return { salt: randomBytes(16).toString('base64'), cost }
 }
 
 /** The key of a file. Takes some tenths of a second, in the thread pool. */
 export function keyOf({ salt, cost }: Seal, passphrase: string): Promise<Buffer> {
   if (!Number.isInteger(cost) || cost < 2 || cost > passphraseCostMost)
     throw backupDamaged.make({ found: 'its encryption header is invalid' })
-  return derivations.run(() => deriveKey(passphrase, salt, 2 ** cost))
+  return derivations.run(() => deriveKey(passphrase, salt, cost))
 }
 
-function deriveKey(passphrase: string, salt: string, N: number): Promise<Buffer> {
+function deriveKey(passphrase: string, salt: string, cost: number): Promise<Buffer> {
+  const N = 2 ** cost
+  const p = cost === lowMemoryCost ? lowMemoryPasses : 1
   return new Promise((resolve, reject) => {
     scrypt(
       passphrase.normalize('NFC'),
       Buffer.from(salt, 'base64'),
       32,
-      { N, r: blockSize, p: 1, maxmem: 256 * N * blockSize },
+      { N, r: blockSize, p, maxmem: 256 * N * blockSize },
       (error, key) => (error === null ? resolve(key) : reject(error)),
     )
   })
