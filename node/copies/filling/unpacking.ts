@@ -87,7 +87,8 @@ async function removeAll(workshop: string, paths: readonly string[]): Promise<vo
   }
 }
 
-async function checkRoom(workshop: string, { bytes }: Copy): Promise<void> {
+/** Rejects with notCopied unless the folder's disk has room for the copy. */
+export async function checkRoom(workshop: string, { bytes }: Copy): Promise<void> {
   const { bavail, bsize, blocks } = await statfs(workshop)
   const freeBytes = bavail * bsize - Math.min(spareBytes, (blocks * bsize) / 20)
   const megabytes = (count: number): string => `${Math.max(0, Math.round(count / 1e6))} MB`

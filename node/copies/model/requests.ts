@@ -25,6 +25,10 @@ export interface CopyRequest {
   readonly isStill?: boolean | undefined
   /** The files that this copy leaves out (objects/volumes/exclusions.ts). */
   readonly exclude?: readonly string[] | undefined
+  /** So many volumes of this node get a request with this id. They are captured at one instant. */
+  readonly together?: number | undefined
+  /** If no consistent copy can be had, the files are read as they change. */
+  readonly acceptsLive?: boolean | undefined
 }
 
 /** The name of an asker's annotation. Whoever needs its copies no more removes it. */
@@ -43,6 +47,8 @@ export const requestIn = (value: Json | undefined, by: string): CopyRequest => (
   keep: numberIn(value, 'keep'),
   isLast: isTrue(value, 'isLast') || undefined,
   isStill: isTrue(value, 'isStill') || undefined,
+  together: numberIn(value, 'together'),
+  acceptsLive: isTrue(value, 'acceptsLive') || undefined,
   ...(stringsIn(value, 'exclude').length === 0 ? {} : { exclude: stringsIn(value, 'exclude') }),
 })
 

@@ -2,6 +2,7 @@
 // annotations for copies as a claim's volume. Whoever may write PersistentVolumes may use host paths anyway. Pure.
 import type { PersistentVolume, PodSpec } from '../generated/core-v1.ts'
 import { homeOf } from './matching.ts'
+import { isToBeFilled } from './replacement.ts'
 
 /** The label of such PersistentVolumes. */
 export const hostFolderLabel = 'shoal.dev/host-folder'
@@ -93,4 +94,24 @@ export function hostMountsOf(spec: PodSpec | undefined): readonly HostMount[] {
     const path = volumes.find((volume) => volume.name === name)?.hostPath?.path
     return path === undefined ? [] : [{ path: `/${segmentsOf(path).join('/')}`, target, isWritable: readOnly !== true }]
   })
+}
+
+/** On a folder's volume that is to be filled: its `FillMode`. */
+export const fillModeAnnotation = 'shoal.dev/fill-mode'
+
+/**
+ * `if-empty` leaves a folder with contents alone. `prepare` only unpacks the copy beside it, while its Pods run.
+ * `replace` waits for its containers to stop, and sets its contents aside.
+ */
+export type FillMode = 'if-empty' | 'prepare' | 'replace'
+
+/** The folder of this node that must be restored before a Pod may mount the path. */
+export function awaitedFolder(
+  volumes: readonly PersistentVolume[],
+  { node, path }: HostFolder,
+): HostFolder | undefined {
+  return volumes
+    .filter((volume) => isToBeFilled(volume) && volume.metadata.annotations?.[fillModeAnnotation] !== 'prepare')
+    .flatMap((volume) => hostFolderOf(volume) ?? [])
+    .find((folder) => folder.node === node && pathsOverlap(folder.path, path))
 }
