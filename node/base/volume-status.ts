@@ -35,6 +35,10 @@ export interface CopyStatus {
   readonly problems: readonly string[]
   /** Why there are fewer holders than asked for. */
   readonly lack?: string | undefined
+  /** What the copies send to all holders in a day, at their recent rate; absent before the second copy. */
+  readonly dailyBytes?: number | undefined
+  /** That is enough to matter on a metered or slow connection. */
+  readonly sendsMuch?: true | undefined
   /** The latest trial restore that passed. */
   readonly trial?: { readonly ageMs: number; readonly isSample: boolean } | undefined
 }

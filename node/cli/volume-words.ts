@@ -65,9 +65,12 @@ export function volumeLines({ used, setAside, deleted }: VolumesStatus, isWhole:
     copyCell(copy),
     copy?.holders.join(', ') || '-',
     trialCell(copy),
+    sizeCell(copy?.dailyBytes),
   ])
   return [
-    ...(rows.length === 0 ? [] : table([['VOLUME', 'PEER', 'SIZE', 'COPY', 'HELD BY', 'TRIAL RESTORE'], ...rows])),
+    ...(rows.length === 0
+      ? []
+      : table([['VOLUME', 'PEER', 'SIZE', 'COPY', 'HELD BY', 'TRIAL RESTORE', 'SENT/DAY'], ...rows])),
     ...restLines(used.slice(listed.length)),
     ...(setAside.length === 0
       ? []

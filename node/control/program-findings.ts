@@ -17,7 +17,7 @@ function formatFindings(nodes: readonly Node[], volumes: readonly PersistentVolu
   if (machines.length === 0 || claims.length === 0) return []
   const cause =
     `${someNames(machines)}: restic before 0.14 cannot read the copies of ${someNames([...new Set(claims)])} that ` +
-    'Shoal 0.1 made with a newer restic'
+    'are compressed'
   const remedy = 'Recover those on another node, or install restic 0.14 or later. New copies can be read everywhere.'
   return [onNodes(machines, warning('copy-format', cause, remedy))]
 }

@@ -111,6 +111,7 @@ export {
   type WrittenSettings,
 } from './model/settings.ts'
 export { unlessEmpty } from './model/stored.ts'
+export { dailyBytes } from './model/traffic.ts'
 export {
   afterTrial,
   confirmedFailure,

@@ -15,8 +15,10 @@ import { Repositories } from './repositories.ts'
 import { Copier } from './rounds/copier.ts'
 import { fingerprintOf } from './rounds/fingerprint.ts'
 import type { RoundDeps } from './rounds/types.ts'
+import { Seeder } from './seeding/seeder.ts'
 
-export interface StationDeps extends HoldersDeps, Omit<RoundDeps, 'repositories' | 'readers' | 'fingerprint'> {
+export interface StationDeps
+  extends HoldersDeps, Omit<RoundDeps, 'repositories' | 'readers' | 'seeder' | 'fingerprint'> {
   readonly volumes: Informer<PersistentVolume>
   readonly cacheDirectory: string
   readonly fingerprint?: RoundDeps['fingerprint']
@@ -36,11 +38,13 @@ export class Station {
     this.holders = new Holders(deps)
     this.repositories = new Repositories({ ...deps, holders: this.holders })
     const readers = new Readers({ self: deps.self, holders: this.holders, repositories: this.repositories })
-    this.desk = new Desk({ ...deps, readers, holders: this.holders, volumes: () => deps.volumes.cache.list() })
+    const seeder = new Seeder({ ...deps, holders: this.holders, repositories: this.repositories })
+    this.desk = new Desk({ ...deps, readers, seeder, holders: this.holders, volumes: () => deps.volumes.cache.list() })
     this.#copier = new Copier({
       fingerprint: fingerprintOf,
       ...deps,
       readers,
+      seeder,
       repositories: this.repositories,
       volumes: deps.volumes.cache,
     })

@@ -69,6 +69,11 @@ export class BucketPlace implements Place {
       : `${written.sizeBytes} bytes were written, and the bucket lists ${listedBytes ?? 'no such file'}`
   }
 
+  copy(from: string, to: string): Promise<void> {
+    const { prefix } = this.#access
+    return this.#doing(`copy ${from}`, (files) => files.copy(prefix + from, prefix + to))
+  }
+
   open(name: string, range?: ByteRange): Promise<Readable> {
     return this.#doing(`read ${name}`, (files) => files.get(this.#access.prefix + name, range))
   }

@@ -3,7 +3,7 @@
 // its files would fill the disk below.
 import { randomInt } from 'node:crypto'
 import { createReadStream } from 'node:fs'
-import { mkdir, open, readdir, rm, stat } from 'node:fs/promises'
+import { link, mkdir, open, readdir, rm, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import type { Readable } from 'node:stream'
 import { messageOf, ShoalError } from '../../base/errors.ts'
@@ -20,6 +20,8 @@ import { type ByteRange, byName, type Kept, type Place } from './types.ts'
 const unfinished = '.unfinished'
 /** Of those that Shoal has named: backups, archives, and the files of restic. */
 const unfinishedName = /(\.backup|\.tar\.gz|^[\da-f]{64})\.\d+\.unfinished$/
+/** The name is taken, or the file system has no hard links, as exFAT and some shares. */
+const notLinkable = ['EEXIST', 'EPERM', 'ENOTSUP', 'ENOSYS', 'EXDEV', 'EMLINK']
 
 export class FolderPlace implements Place {
   readonly address: string
@@ -34,6 +36,17 @@ export class FolderPlace implements Place {
       await this.#makeFolders(name)
       await tidy(dirname(path))
       return saveFile(path, content)
+    })
+  }
+
+  /** A hard link is as good as a copy, since files are replaced and never changed. */
+  copy(from: string, to: string): Promise<void> {
+    return this.#doing(`copy ${from}`, async () => {
+      const path = join(this.address, to)
+      await this.#makeFolders(to)
+      const isLinked = await link(join(this.address, from), path).then(() => true, expecting(notLinkable, false))
+      if (isLinked) await syncFolder(dirname(path))
+      else await saveFile(path, await this.open(from))
     })
   }
 

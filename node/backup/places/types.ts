@@ -33,6 +33,8 @@ export interface Place {
    * again, and nothing was saved then.
    */
   save(name: string, content: AsyncIterable<Uint8Array>): Promise<number>
+  /** Copies a file within the place, without sending its bytes again. */
+  copy(from: string, to: string): Promise<void>
   /** The bytes of a file. */
   open(name: string, range?: ByteRange): Promise<Readable>
   /** Files whose names begin so and have no further slash, by name. */

@@ -22,6 +22,9 @@ export const placeFiles = (place: Place): RepositoryFiles => new PlaceFiles(plac
 export const openPlaceFiles = async (...place: Parameters<typeof openPlace>): Promise<RepositoryFiles> =>
   placeFiles(await openPlace(...place))
 
+/** So many files are copied at a time. */
+const copiesAtOnce = 8
+
 const folderOf = (repository: string): string => `${repositoriesFolder}/${repository}`
 const nameOf = (repository: string, file: FileName): string => `${folderOf(repository)}/${pathOf(file)}`
 
@@ -69,6 +72,21 @@ class PlaceFiles implements RepositoryFiles {
   async removeAll(repository: string): Promise<void> {
     if ((await this.#marked(repository)).length > 0) return
     await this.#place.removeBelow(folderOf(repository))
+  }
+
+  async copyData(from: string, to: string, signal: AbortSignal): Promise<void> {
+    // The index first: a writer saves data before the index that names it.
+    for (const kind of ['index', 'data'] as const) {
+      const present = new Set((await this.list(to, kind)).map(({ name }) => name))
+      const missing = (await this.list(from, kind)).filter(({ name }) => !present.has(name))
+      while (missing.length > 0) {
+        signal.throwIfAborted()
+        const batch = missing.splice(0, copiesAtOnce).map(({ name }) => ({ kind, name }))
+        const copying = batch.map((file) => this.#place.copy(nameOf(from, file), nameOf(to, file)))
+        // After a failure the repository is begun anew, and no file may arrive in it later.
+        await Promise.all(copying).finally(() => Promise.allSettled(copying))
+      }
+    }
   }
 
   async #marked(repository: string): Promise<readonly string[]> {

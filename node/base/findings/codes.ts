@@ -150,6 +150,7 @@ export const findingCodes = {
     'copy-failed': 'A copy of the volume could not be made or verified.',
     'copy-overdue': 'The newest copy of the volume is too old.',
     'copy-format': "The node's restic is too old to read some copies.",
+    'copy-traffic': 'The copies of the volume send a large amount of data each day.',
     'copies-too-few': 'The volume has fewer copies than requested.',
     'backup-failed': 'The last scheduled backup failed.',
     'backup-overdue': 'The newest scheduled backup is too old.',

@@ -27,6 +27,12 @@ export const copyProblems = gauge(
   ofVolumes,
 )
 
+export const copyDailyBytes = gauge(
+  'shoal_volume_copy_daily_bytes',
+  'What the copies of a volume send in a day, at their recent rate; absent before the second copy.',
+  ofVolumes,
+)
+
 export const deletedBytes = gauge(
   'shoal_deleted_volumes_bytes',
   'What a peer keeps of deleted volumes, for `shoal undo`.',

@@ -10,6 +10,7 @@ import type { Node, PersistentVolume } from '../../objects/generated/core-v1.ts'
 import type { StateReader } from '../../store/types.ts'
 import {
   copyAge,
+  copyDailyBytes,
   copyOverdue,
   copyProblems,
   copyTrialAge,
@@ -63,6 +64,7 @@ function familiesOf({ used, deleted }: VolumesStatus): readonly Family[] {
     family(copyAge, ({ copy }) => (copy?.ageMs === undefined ? undefined : Math.round(copy.ageMs / 1000))),
     family(copyOverdue, ({ copy }) => (copy === undefined ? undefined : Number(copy.isOverdue))),
     family(copyProblems, ({ copy }) => copy?.problems.length),
+    family(copyDailyBytes, ({ copy }) => copy?.dailyBytes),
     family(copyTrialAge, ({ copy }) => (copy?.trial === undefined ? undefined : Math.round(copy.trial.ageMs / 1000))),
     family(volumeRecovered, ({ isRecovered }) => Number(isRecovered === true)),
     lookedUp(

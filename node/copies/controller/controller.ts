@@ -19,9 +19,10 @@ import type { Node, PersistentVolume, Secret } from '../../objects/generated/cor
 import { isToBeFilled } from '../../objects/volumes/replacement.ts'
 import { assignmentAnnotation, assignmentOf, receiversOf } from '../model/assignment.ts'
 import { sourcesOf } from '../model/copies.ts'
+import { claimOfKey, keyClaimAnnotation } from '../model/lineage.ts'
 import { bucketHolder, copiesNamespace, keyField, keySecretName, keySecretType, placeSecretOf } from '../model/names.ts'
 import { recordOf } from '../model/record.ts'
-import { hasOldRestic } from '../../programs/model/versions.ts'
+import { hasCompressingRestic, hasOldRestic } from '../../programs/model/versions.ts'
 import { sweepEveryMs } from '../limits.ts'
 import { planAssignment } from './plan.ts'
 import { keyClusterAnnotation, keyFinalizer, keyVolumeAnnotation, type SweepView } from './sweep-plan.ts'
@@ -47,6 +48,7 @@ const fitnessOf = (node: Node | undefined): string =>
     node?.spec?.unschedulable,
     node?.spec?.taints,
     node !== undefined && hasOldRestic(node),
+    node !== undefined && hasCompressingRestic(node),
     node?.status?.conditions?.map(({ status }) => status),
   ])
 
@@ -153,11 +155,19 @@ export const copiesController =
       return { againAfterMs: sweepEveryMs }
     }
 
+    /** An undo gives a claim a new uid, by which its next volume must find this key. */
+    async function followClaim(key: Secret | undefined, uid: string | undefined): Promise<void> {
+      if (key === undefined || uid === undefined || [undefined, uid].includes(claimOfKey(key))) return
+      const patch = { metadata: { annotations: { [keyClaimAnnotation]: uid } } }
+      secrets.assume(await client.resource(secretType).patch(key.metadata.name ?? '', copiesNamespace, patch))
+    }
+
     async function assign(name: string, madeKey?: string): Promise<WorkResult> {
       const volume = volumes.cache.get(name)
       if (volume === undefined) return settled
       const { claimRef, storageClassName = '' } = volume.spec ?? {}
       const key = assignmentOf(volume)?.key
+      if (key !== undefined) await followClaim(secretNamed(keySecretName(key)), claimRef?.uid)
       const plan = planAssignment({
         volume,
         claim: claims.cache.get(`${claimRef?.namespace}/${claimRef?.name}`),

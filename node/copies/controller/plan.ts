@@ -15,7 +15,7 @@ import { type CopySettings, hookIn, settingNames, settingsIn, type WrittenSettin
 import { storedText } from '../model/stored.ts'
 import { homeOf } from '../../objects/volumes/matching.ts'
 import { copiedAt } from '../../objects/volumes/snapshots.ts'
-import { hasOldRestic } from '../../programs/model/versions.ts'
+import { hasCompressingRestic, hasOldRestic } from '../../programs/model/versions.ts'
 import { avoidedMs, keptSourcesMs } from '../limits.ts'
 import { chooseHolders } from './choice.ts'
 
@@ -148,6 +148,7 @@ export function planAssignment(view: AssignmentView): AssignmentPlan {
     requests,
     pinned: pinned.length === 0 ? undefined : pinned,
     needsPortable: view.nodes.some(hasOldRestic) || undefined,
+    mayCompress: view.nodes.every(hasCompressingRestic) || undefined,
   }
   return annotating(volume, { ...sources, [assignmentAnnotation]: storedText(assignment) })
 }

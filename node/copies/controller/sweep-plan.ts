@@ -4,12 +4,13 @@ import type { Node, PersistentVolume, Secret } from '../../objects/generated/cor
 import { assignmentOf, receiversOf } from '../model/assignment.ts'
 import { repositoriesOf, sourcesOf } from '../model/copies.ts'
 import { stateOfUnused } from '../model/expiry.ts'
+import { isOfSameClaim, keyVolumeAnnotation } from '../model/lineage.ts'
 import { firstRoundOf, keyOfRepository, keyOfSecret, placeSecretOf } from '../model/names.ts'
 import { recordOf } from '../model/record.ts'
 import { isKeptForUndo } from '../../objects/volumes/deleted.ts'
 
-/** On a key's Secret: the volume and the cluster that it was made for. */
-export const keyVolumeAnnotation = 'shoal.dev/volume'
+export { keyVolumeAnnotation }
+/** On a key's Secret: the cluster that it was made for. */
 export const keyClusterAnnotation = 'shoal.dev/cluster'
 /** Finalizer of that Secret: without it no copy can be read, so it stays as long as there are any. */
 export const keyFinalizer = 'shoal.dev/volume-copies'
@@ -38,6 +39,13 @@ function isUsed(secret: Secret, { volumes, nodes }: SweepView): boolean {
 export function stateOfKey(secret: Secret, view: SweepView): 'used' | 'unmarked' | 'unused' | 'expired' {
   return isUsed(secret, view) ? 'used' : stateOfUnused(secret, view.nowMs)
 }
+
+/** So much longer an expired key is kept while its claim exists. After that, a backup may upload the data again. */
+const keptForSeedingMs = 90 * 86_400_000
+
+/** Whether a volume may need this key to reuse data in a location that the sweep does not see, such as a USB disk. */
+export const maySeed = (secret: Secret, { volumes, nowMs }: SweepView): boolean =>
+  stateOfUnused(secret, nowMs - keptForSeedingMs) !== 'expired' && volumes.some((one) => isOfSameClaim(secret, one))
 
 function getsCopies(volume: PersistentVolume, holder: string): boolean {
   const assignment = assignmentOf(volume)

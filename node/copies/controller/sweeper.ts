@@ -11,7 +11,7 @@ import type { JsonObject } from '../../objects/json.ts'
 import { keptUnusedMs, keyUnusedAnnotation } from '../model/expiry.ts'
 import { keyOfRepository } from '../model/names.ts'
 import type { Holders } from '../holding/holders.ts'
-import { type Holding, keyFinalizer, keyIn, stateOfKey, type SweepView, verdictOn } from './sweep-plan.ts'
+import { type Holding, keyFinalizer, keyIn, maySeed, stateOfKey, type SweepView, verdictOn } from './sweep-plan.ts'
 
 export interface SweeperDeps extends Pick<ControllerDeps, 'client' | 'clock'> {
   readonly logger: Logger
@@ -43,7 +43,7 @@ export class Sweeper {
       if (state === 'used' && isMarked) await this.#patch(secret, { annotations: { [keyUnusedAnnotation]: null } })
       if (state === 'unmarked')
         await this.#patch(secret, { annotations: { [keyUnusedAnnotation]: timestamp(clock.wallMs()) } })
-      if (state === 'expired' && !isNeeded) await this.#delete(secret)
+      if (state === 'expired' && !isNeeded && !maySeed(secret, view())) await this.#delete(secret)
     }
   }
 

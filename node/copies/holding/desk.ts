@@ -4,7 +4,7 @@ import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
 import type { CopyAddress } from '../model/copies.ts'
 import { keyOfRepository } from '../model/names.ts'
 import { holderFull, repositoryRefused } from '../errors.ts'
-import { guestFileLeastBytes, guestSizeFactor } from '../limits.ts'
+import { guestFileLeastBytes, guestSizeFactor, holderSilentMs } from '../limits.ts'
 import { fileKinds, type RepositoryFiles } from '../repository/files.ts'
 import { type Target, targetOf } from '../repository/rest-paths.ts'
 import { answerFailure, type Exchange, serveFiles } from '../repository/rest-server.ts'
@@ -16,6 +16,8 @@ export interface DeskDeps {
   readonly holders: Pick<Holders, 'filesOf'>
   /** As `Readers.read`. */
   readonly readers: { read(copy: CopyAddress, asker: string, signal: AbortSignal): Promise<string> }
+  /** As `Seeder.seed`. */
+  readonly seeder: { seed(target: Omit<CopyAddress, 'id'>, signal: AbortSignal): Promise<void> }
   readonly isFullPeer: (node: string) => boolean
   readonly volumes: () => readonly PersistentVolume[]
 }
@@ -29,8 +31,8 @@ export interface Asked {
   readonly path: string
 }
 
-/** The one path that is not restic's: `REPOSITORY/read/SNAPSHOT` asks this machine to read a copy on trial. */
-const trialReadPath = /^([^/]+)\/read\/([0-9a-f]{8,64})$/
+/** The paths that are not restic's: `REPOSITORY/read/SNAPSHOT` reads a copy on trial, and `REPOSITORY/seed` seeds it. */
+const ownPaths = /^([^/]+)\/(?:read\/([0-9a-f]{8,64})|(seed))$/
 
 const forbidden = (reason: string): Error => repositoryRefused.make({ httpStatus: 403, reason })
 
@@ -57,18 +59,19 @@ export class Desk {
   async #serve({ machine, holder, path }: Asked, exchange: Exchange, signal: AbortSignal): Promise<void> {
     const { self, holders, isFullPeer } = this.#deps
     const { method, headers } = exchange.request
-    const [, repository = path, id] = trialReadPath.exec(path) ?? []
+    const [, repository = path, id, seed] = ownPaths.exec(path) ?? []
     const target = targetOf(repository)
     if (target === undefined) throw repositoryRefused.make({ httpStatus: 400, reason: 'invalid repository path' })
     if (holder !== self && !isFullPeer(self)) throw forbidden(`${self} is a guest, and does not forward requests`)
     const right = machine === undefined || isFullPeer(machine) ? undefined : this.#rightOf(machine, holder, target)
-    const isReading = method === 'GET' || method === 'HEAD'
+    const isReading = seed === undefined && (method === 'GET' || method === 'HEAD')
     if (right?.may === 'nothing' || (right?.may === 'read' && !isReading))
       throw forbidden(`${machine} is a guest, and this repository does not belong to its volumes`)
     if (id !== undefined) {
       exchange.response.end(await this.#deps.readers.read({ holder, repository, id }, machine ?? '', signal))
       return
     }
+    if (seed !== undefined) return this.#seed({ holder, repository }, exchange, signal)
     const files = await holders.filesOf(holder, signal)
     if (right?.may === 'write' && target.is === 'file' && method === 'POST') {
       await this.#count(
@@ -80,6 +83,13 @@ export class Desk {
       )
     }
     await serveFiles(files, target, exchange)
+  }
+
+  /** A large repository takes longer than the asker waits for a silent holder. */
+  async #seed(target: Omit<CopyAddress, 'id'>, { response }: Exchange, signal: AbortSignal): Promise<void> {
+    using _keepAlive = setInterval(() => response.writeProcessing(), holderSilentMs / 3)
+    await this.#deps.seeder.seed(target, signal)
+    response.end()
   }
 
   #rightOf(guest: string, holder: string, target: Target): GuestRight {

@@ -30,6 +30,8 @@ export interface CopyAssignment {
   readonly pinned?: readonly string[] | undefined
   /** Some machine's restic reads only `portableFormat`, so repositories in another format get no further copies. */
   readonly needsPortable?: true | undefined
+  /** Every node is known to read `compressedFormat`. */
+  readonly mayCompress?: true | undefined
   /** Why it has fewer holders than it asks for, for people. */
   readonly lack?: string | undefined
 }
@@ -53,6 +55,7 @@ export function assignmentOf(volume: PersistentVolume): CopyAssignment | undefin
     requests: objectsIn(value, 'requests').map((request) => requestIn(request, stringIn(request, 'by'))),
     pinned: stringsIn(value, 'pinned'),
     needsPortable: isTrue(value, 'needsPortable') || undefined,
+    mayCompress: isTrue(value, 'mayCompress') || undefined,
     lack: unlessEmpty(stringIn(value, 'lack')),
   }
 }

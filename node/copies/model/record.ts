@@ -8,6 +8,7 @@ import type { Json } from '../../objects/json.ts'
 import { timeMs } from '../../objects/times.ts'
 import { isRepositoryName } from './names.ts'
 import { storedIn, unlessEmpty } from './stored.ts'
+import { type Traffic, trafficIn } from './traffic.ts'
 import { trialIn } from './trial.ts'
 
 /** On a PersistentVolume. */
@@ -27,8 +28,10 @@ export interface Snapshot {
   readonly tags?: readonly string[] | undefined
 }
 
-/** The repository format that every supported restic reads. Format 2 adds compression, and needs restic 0.14. */
+/** The repository format that every supported restic reads. */
 export const portableFormat = 1
+/** The format that adds compression, and needs restic 0.14. */
+export const compressedFormat = 2
 
 /** Which machine has read which snapshot on trial, and when. */
 export interface TrialRead {
@@ -45,6 +48,8 @@ export interface Repository {
   readonly snapshots: readonly Snapshot[]
   /** The version of restic's format. Shoal 0.1 left it to restic, and did not record it. */
   readonly format?: number | undefined
+  /** What its recent copies have sent. */
+  readonly sent?: Traffic | undefined
   /** The last trial read that worked. */
   readonly lastRead?: TrialRead | undefined
   /** Why the last one did not. Until one works, its copies do not count as good. */
@@ -116,6 +121,7 @@ const repositoryIn = (value: Json): Repository => ({
   name: stringIn(value, 'name'),
   snapshots: objectsIn(value, 'snapshots').flatMap(snapshotIn),
   format: numberIn(value, 'format'),
+  sent: trafficIn(objectIn(value, 'sent')),
   lastRead: trialReadIn(objectIn(value, 'lastRead')),
   readFailure: unlessEmpty(stringIn(value, 'readFailure')),
   trial: trialIn(objectIn(value, 'trial')),

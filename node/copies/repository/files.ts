@@ -13,6 +13,9 @@ export type FileName =
   | { readonly kind: FileKind; readonly name: string }
   | { readonly kind: 'config'; readonly name: '' }
 
+/** The file without which a repository does not exist. */
+export const configFile: FileName = { kind: 'config', name: '' }
+
 /** A file as a listing shows it; the fields are those of restic's REST protocol. */
 export interface ListedFile {
   readonly name: string
@@ -41,6 +44,8 @@ export interface RepositoryFiles {
   remove(repository: string, file: FileName): Promise<void>
   /** Removes a whole repository. */
   removeAll(repository: string): Promise<void>
+  /** Copies data and index into another repository without transferring them. Only backup locations can. */
+  copyData?(from: string, to: string, signal: AbortSignal): Promise<void>
 }
 
 /**

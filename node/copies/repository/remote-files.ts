@@ -85,6 +85,13 @@ export class RemoteFiles implements RepositoryFiles {
     return undefined
   }
 
+  /** Asks the peer for `Seeder.seed`. A daemon that is too old for that does nothing. */
+  async askToSeed(repository: string): Promise<void> {
+    const response = await this.#ask('POST', `${repository}/seed`)
+    if (response.statusCode !== 400) await bodyOf(response)
+    response.resume()
+  }
+
   async #listing(path: string): Promise<Json> {
     const listing = jsonIn(await bodyOf(await this.#ask('GET', path)))
     if (!Array.isArray(listing)) throw holderFailed.make({ reason: 'it returned an invalid file list' })

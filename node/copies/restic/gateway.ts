@@ -4,11 +4,10 @@
 import { randomBytes, timingSafeEqual } from 'node:crypto'
 import { once } from 'node:events'
 import { createServer } from 'node:http'
-import { Readable } from 'node:stream'
-import { buffer } from 'node:stream/consumers'
 import { assert } from '../../../protocol/base/assert.ts'
 import { repositoryRefused } from '../errors.ts'
 import type { RepositoryFiles } from '../repository/files.ts'
+import { memoryFiles } from '../repository/memory-files.ts'
 import { type Target, targetOf } from '../repository/rest-paths.ts'
 import { answerFailure, type Exchange, serveFiles } from '../repository/rest-server.ts'
 
@@ -19,24 +18,6 @@ export interface Gateway {
   /** Is aborted with the first failure of the holder, which is its reason. */
   readonly failed: AbortSignal
   close(): void
-}
-
-/**
- * Locks stay in memory, and end with the run. Only the volume's own peer writes to a repository, one run at a time; so
- * no lock is needed, and none is ever stale.
- */
-function locksInMemory(): RepositoryFiles {
-  const locks = new Map<string, Buffer>()
-  return {
-    repositories: async () => [],
-    list: async () => [...locks].map(([name, content]) => ({ name, size: content.length })),
-    size: async (_, { name }) => locks.get(name)?.length,
-    read: async (_, { name }, range) =>
-      Readable.from([locks.get(name)?.subarray(range?.start, range === undefined ? undefined : range.end + 1)]),
-    save: async (_, { name }, content) => void locks.set(name, await buffer(content)),
-    remove: async (_, { name }) => void locks.delete(name),
-    removeAll: async () => locks.clear(),
-  }
 }
 
 const isLock = (target: Target): boolean =>
@@ -52,7 +33,9 @@ export async function openGateway(files: RepositoryFiles, repository: string): P
   // Every program of this machine can reach loopback.
   const credentials = `shoal:${randomBytes(24).toString('hex')}`
   const failure = new AbortController()
-  const locks = locksInMemory()
+  // Locks stay in memory, and end with the run. Only the volume's own peer writes to a repository, one run at a time; so
+  // no lock is needed, and none is ever stale.
+  const locks = memoryFiles()
 
   async function answer(exchange: Exchange): Promise<void> {
     const { url = '', headers } = exchange.request

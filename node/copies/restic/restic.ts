@@ -13,7 +13,8 @@ import { jsonIn } from '../model/stored.ts'
 import { environmentWith, runCommand } from '../../platform/processes.ts'
 import { copyDamaged, holderFailed, resticFailed } from '../errors.ts'
 import { checkParts, reasonChars, trialExtractMs } from '../limits.ts'
-import type { RepositoryFiles } from '../repository/files.ts'
+import { configFile, type RepositoryFiles } from '../repository/files.ts'
+import { memoryFiles, transferFile, transferKeys } from '../repository/memory-files.ts'
 import { noteFiles, repairFiles } from './file-notes.ts'
 import { openGateway } from './gateway.ts'
 
@@ -28,8 +29,12 @@ export interface ResticAccess {
   readonly cacheDirectory: string
   /** No Pod waits for it. */
   readonly isBackground?: boolean
+  /** A command runs it, perhaps on a system that lacks the programs that tie it to the daemon. */
+  readonly isDirect?: boolean
   /** Ends the run. */
   readonly signal: AbortSignal
+  /** Restic's standard input. */
+  readonly input?: string
   /** Gets what restic prints, in place of the caller of `run`. */
   readonly onOutput?: (chunk: Buffer) => void
 }
@@ -65,9 +70,29 @@ export class Restic {
     this.#access = access
   }
 
-  /** Makes the repository, in the format that every supported restic reads. */
-  async init(): Promise<void> {
-    await this.run(['init', ...(await this.#ifSupported('init', `--repository-version=${portableFormat}`))])
+  /** Makes the repository, by default in the format that every supported restic reads. */
+  async init(format = portableFormat): Promise<void> {
+    await this.run(['init', ...(await this.#ifSupported('init', `--repository-version=${format}`))])
+  }
+
+  /** Raises the format from 1 to 2, so that new data is compressed. Existing data stays as it is. */
+  async enableCompression(): Promise<void> {
+    // At the holder, restic would remove the config before it writes the new one.
+    const changed = await this.#changeKeys(['migrate', 'upgrade_repo_v2'])
+    await transferFile(changed, this.#access.files, this.#access.repository, configFile)
+  }
+
+  /** A config and a key that open this repository's data with another password. The repository is not changed. */
+  keysFor(password: string): Promise<RepositoryFiles> {
+    return this.#changeKeys(['key', 'passwd'], `${password}\n`)
+  }
+
+  /** Runs a command on a copy of the config and the keys, and resolves with that copy. */
+  async #changeKeys(args: readonly string[], input = ''): Promise<RepositoryFiles> {
+    const files = memoryFiles()
+    await transferKeys(this.#access.files, files, this.#access.repository)
+    await new Restic({ ...this.#access, files, input }).run([...args, ...uncached])
+    return files
   }
 
   /** The version of the repository's format. */
@@ -211,7 +236,7 @@ export class Restic {
     cwd?: string,
     variables: { readonly [name: string]: string } = {},
   ): Promise<string> {
-    const { files, repository, password, cacheDirectory, signal, onOutput, isBackground = false } = this.#access
+    const { files, repository, password, cacheDirectory, signal, onOutput, input = '' } = this.#access
     // Always the same, so that what a killed daemon has left there goes with the next run.
     const temporary = join(cacheDirectory, 'tmp')
     await mkdir(temporary, { recursive: true, mode: 0o700 })
@@ -225,16 +250,14 @@ export class Restic {
         TZ: 'UTC',
         ...variables,
       })
-      const { status, stdout, stderr } = await runCommand(
-        'setpriv',
-        [...expendable, ...(isBackground ? behind : []), 'restic', ...args],
-        {
-          env,
-          onOutput,
-          cwd: cwd ?? temporary,
-          signal: AbortSignal.any([signal, gateway.failed]),
-        },
-      )
+      const [program, ...before] = commandFor(this.#access)
+      const { status, stdout, stderr } = await runCommand(program, [...before, ...args], {
+        env,
+        input,
+        onOutput,
+        cwd: cwd ?? temporary,
+        signal: AbortSignal.any([signal, gateway.failed]),
+      })
       signal.throwIfAborted()
       if (gateway.failed.aborted) throw asHolderFailure(gateway.failed.reason)
       if (status !== 0) throw resticFailed.make({ status, reason: reasonOf(status, stderr) })
@@ -244,6 +267,10 @@ export class Restic {
       await rm(temporary, { recursive: true, force: true })
     }
   }
+}
+
+function commandFor({ isDirect = false, isBackground = false }: ResticAccess): readonly [string, ...string[]] {
+  return isDirect ? ['restic'] : ['setpriv', ...expendable, ...(isBackground ? behind : []), 'restic']
 }
 
 function checked(id: string): string {

@@ -14,6 +14,7 @@ import {
   type Snapshot,
 } from '../model/record.ts'
 import { storedText } from '../model/stored.ts'
+import { withTraffic } from '../model/traffic.ts'
 import { holderFull, notCopied, resticFailed } from '../errors.ts'
 import { reasonChars } from '../limits.ts'
 import type { RepositoryAddress } from '../repositories.ts'
@@ -67,8 +68,10 @@ export class Draft {
     this.#record = withRepository(this.#record, address, fields)
   }
 
-  /** Enters a copy of this round. */
-  add(address: RepositoryAddress, snapshot: Omit<Snapshot, 'round'>): void {
+  /** Enters a copy of this round, and what was sent for it. */
+  add(address: RepositoryAddress, snapshot: Omit<Snapshot, 'round'>, sentBytes = 0): void {
+    const overMs = Date.parse(snapshot.at) - Date.parse((this.newest(address) ?? snapshot).at)
+    this.change(address, { sent: withTraffic(this.repository(address).sent, { bytes: sentBytes, overMs }) })
     this.#record = withSnapshot(this.#record, address, { ...snapshot, round: this.#record.round })
   }
 

@@ -31,3 +31,8 @@ export async function verify(
   const isIntact = before?.entries().every(([name, size]) => now.get(name) === size) === true
   if (!isIntact) await open.restic.check()
 }
+
+/** The size of the files that are new. */
+export function addedBytes(before: Inventory | undefined, now: Inventory = new Map()): number {
+  return now.entries().reduce((sum, [name, size]) => sum + (before?.has(name) === true ? 0 : size), 0)
+}

@@ -9,14 +9,14 @@ import type { Instant } from '../../kubelet/volumes/instant/types.ts'
 import { type CopyAssignment, receiversOf } from '../model/assignment.ts'
 import { copyWithData } from '../model/copies.ts'
 import { placeSecretOf, repositoryName } from '../model/names.ts'
-import { portableFormat } from '../model/record.ts'
+import { compressedFormat, portableFormat } from '../model/record.ts'
 import { requestsOf, tagOf } from '../model/requests.ts'
 import { ifMissing } from '../../platform/failures.ts'
 import { copyDamaged, notCopied, resticFailed } from '../errors.ts'
 import { cutBackFromTries, hookTimeoutMs, slowReadMs } from '../limits.ts'
 import { afterReading, isReadDue, whileReading } from '../reading/plan.ts'
 import { Draft } from './draft.ts'
-import { inventoryOf, verify } from './inventory.ts'
+import { addedBytes, inventoryOf, verify } from './inventory.ts'
 import type { Delivery } from './plan.ts'
 import { currentAt } from './records.ts'
 import { beforeShrinking, cutBack } from './thinning.ts'
@@ -79,6 +79,7 @@ export class Round {
     const next = repositoryName(assignment.key, draft.record.round, receiversOf(assignment).indexOf(delivery.holder))
     // Without one in the record there may be one that a daemon has begun before it was killed.
     let destination = await this.#open(delivery, current?.name ?? next)
+    if (current === undefined) await this.#deps.seeder.seed(destination, this.#order.signal)
     try {
       await this.#verify(destination)
     } catch (error) {
@@ -93,6 +94,7 @@ export class Round {
       destination = await this.#open(delivery, next)
       await this.#begin(destination)
     }
+    if (assignment.mayCompress === true) await this.#compress(destination)
     const { checkedAt = timestamp(this.#deps.clock.wallMs()) } = draft.repository(destination)
     draft.change(destination, { checkedAt })
     return destination
@@ -100,9 +102,23 @@ export class Round {
 
   async #begin(destination: Destination): Promise<void> {
     await destination.files.removeAll(destination.repository)
-    await destination.restic.init()
+    const format = this.#order.assignment.mayCompress === true ? compressedFormat : portableFormat
+    await destination.restic.init(format)
     destination.learnt.inventory = new Map()
-    this.#draft.change(destination, { format: portableFormat })
+    this.#draft.change(destination, { format })
+  }
+
+  /** A repository in a backup location keeps its format, so that whatever could read its backups still can. */
+  async #compress(destination: Destination): Promise<void> {
+    // A retry makes the copy without it, in case this step is what fails.
+    if (this.#draft.failureAt(destination.holder) !== undefined) return
+    const format = await this.#formatOf(destination)
+    if (format !== portableFormat || placeSecretOf(destination.holder) !== undefined) return
+    // If the daemon is killed here, the record must not claim the old format.
+    this.#draft.change(destination, { format: undefined })
+    await this.#draft.write()
+    await destination.restic.enableCompression()
+    await this.#formatOf(destination)
   }
 
   async #formatOf(destination: Destination): Promise<number | undefined> {
@@ -238,12 +254,17 @@ export class Round {
     const draft = this.#draft
     const { restic, learnt, tags } = destination
     const before = draft.newest(destination)
+    const filesBefore = learnt.inventory
     try {
       const { id, bytes } = await restic.backup(instant, before?.id)
       await this.#checkStill(destination)
       await this.#verify(destination, id)
       learnt.last = fingerprint === undefined ? undefined : { id, fingerprint }
-      draft.add(destination, { id, at: timestamp(instant.atMs), bytes, tags: tags.length === 0 ? undefined : tags })
+      draft.add(
+        destination,
+        { id, at: timestamp(instant.atMs), bytes, tags: tags.length === 0 ? undefined : tags },
+        addedBytes(filesBefore, learnt.inventory),
+      )
     } catch (error) {
       if (copyDamaged.is(error) && before !== undefined) await draft.damaged(destination, error.message)
       // Whether the repository is the cause, a check will show.

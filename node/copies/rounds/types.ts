@@ -8,6 +8,7 @@ import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
 import type { CopyAssignment } from '../model/assignment.ts'
 import type { Readers } from '../reading/readers.ts'
 import type { OpenRepository, Repositories } from '../repositories.ts'
+import type { Seeder } from '../seeding/seeder.ts'
 import type { Inventory } from './inventory.ts'
 import type { Delivery } from './plan.ts'
 
@@ -19,6 +20,7 @@ export interface RoundDeps {
   readonly recorder: EventRecorder
   readonly repositories: Repositories
   readonly readers: Pick<Readers, 'ask'>
+  readonly seeder: Pick<Seeder, 'seed'>
   readonly instants: Pick<VolumeInstants, 'use' | 'whenUnused' | 'forget'>
   readonly volumesDirectory: string
   /** As `fingerprintOf`. */

@@ -39,3 +39,7 @@ export function versionsOf({ metadata }: Node): Versions | undefined {
 
 /** Whether the Node's restic cannot open repositories in format 2. */
 export const hasOldRestic = (node: Node): boolean => isOlder(versionsOf(node)?.['restic'], '0.14')
+
+/** Whether it is known to open them. */
+export const hasCompressingRestic = (node: Node): boolean =>
+  /^\d/.test(versionsOf(node)?.['restic'] ?? '') && !hasOldRestic(node)

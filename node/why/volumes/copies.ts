@@ -9,7 +9,7 @@ import { whyNode } from '../node.ts'
 import { ifThere, type World } from '../world.ts'
 import { sendable } from './backups.ts'
 import { type CopyFault, copyHealthOf } from './copy-health.ts'
-import { overdueWords } from './overview.ts'
+import { overdueWords, trafficRemedy, trafficWords } from './overview.ts'
 
 const remedies: Record<CopyFault['kind'] | 'overdue', string> = {
   alone: 'Add a node, or set shoal.dev/copy-to-bucket on the claim.',
@@ -49,6 +49,9 @@ export function copyCauses(volume: PersistentVolume | undefined, world: World): 
   const causes: Cause[] = []
   if (others.length + overdue.length > 0) causes.push(causeOf(others, overdue, world))
   if (trials !== undefined) causes.push(about('trial restore', causeOf(trials, [], world)))
-  if (causes.length > 0 || health.lack === undefined) return causes
-  return [note('copies-too-few', `It has fewer copies than it asks for: ${health.lack}`)]
+  if (causes.length === 0 && health.lack !== undefined)
+    causes.push(note('copies-too-few', `It has fewer copies than it asks for: ${health.lack}`))
+  if (health.traffic.sendsMuch === true)
+    causes.push(note('copy-traffic', `Its ${trafficWords(health.traffic)}`, trafficRemedy))
+  return causes
 }

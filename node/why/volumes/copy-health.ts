@@ -7,6 +7,7 @@ import {
   confirmedFailure,
   copiesOf,
   type Copy,
+  dailyBytes,
   holderWords,
   recordOf,
   repositoriesOf,
@@ -14,6 +15,11 @@ import {
 
 /** A copy is overdue when it is older than two intervals and this, which leaves time for a round and a reboot. */
 const overdueGraceMs = 600_000
+/** Copies that send more in a day get a warning. For that, a burst counts as spread over at least an hour. */
+const muchDailyBytes = 10e9
+const measuredLeastMs = 3_600_000
+
+type CopyTraffic = Pick<CopyStatus, 'dailyBytes' | 'sendsMuch'>
 
 /** Something that goes wrong with the copies on one holder; `alone` if there is no holder. */
 export interface CopyFault {
@@ -34,6 +40,7 @@ export interface CopyHealth {
   /** The newest copy is too old, or there is none and should be by now. */
   readonly isOverdue: boolean
   readonly trial: CopyStatus['trial']
+  readonly traffic: CopyTraffic
   readonly faults: readonly CopyFault[]
   /** Their phrases. */
   readonly problems: readonly string[]
@@ -61,6 +68,14 @@ function* faultsOf(
   }
 }
 
+function trafficOf(volume: PersistentVolume, holders: readonly string[]): CopyTraffic {
+  const repositories = repositoriesOf(volume)
+  const sent = holders.flatMap((holder) => repositories.findLast((one) => one.holder === holder)?.sent ?? [])
+  if (sent.length === 0) return {}
+  const sustained = sent.map(({ bytes, overMs }) => ({ bytes, overMs: Math.max(overMs, measuredLeastMs) }))
+  return { dailyBytes: dailyBytes(sent), sendsMuch: dailyBytes(sustained) > muchDailyBytes || undefined }
+}
+
 /** How the copies of a volume stand; undefined if it is to have none. */
 export function copyHealthOf(volume: PersistentVolume, nowMs: number): CopyHealth | undefined {
   const assignment = assignmentOf(volume)
@@ -80,5 +95,16 @@ export function copyHealthOf(volume: PersistentVolume, nowMs: number): CopyHealt
     .sort((a, b) => a.ageMs - b.ageMs)
   const faults = [...faultsOf(volume, holders, lack)]
   const problems = faults.map(({ phrase }) => phrase)
-  return { everyMs, holders, newest, ageMs, isOverdue, trial, faults, problems, lack }
+  return {
+    everyMs,
+    holders,
+    newest,
+    ageMs,
+    isOverdue,
+    trial,
+    faults,
+    problems,
+    lack,
+    traffic: trafficOf(volume, holders),
+  }
 }

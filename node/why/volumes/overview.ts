@@ -18,8 +18,8 @@ import { copiedAt } from '../../objects/volumes/snapshots.ts'
 function copyStatusOf(volume: PersistentVolume, nowMs: number): CopyStatus | undefined {
   const health = copyHealthOf(volume, nowMs)
   if (health === undefined) return undefined
-  const { everyMs, holders, ageMs, isOverdue, problems, lack, trial } = health
-  return { everyMs, holders: holders.map(holderWords), ageMs, isOverdue, problems, lack, trial }
+  const { everyMs, holders, ageMs, isOverdue, problems, lack, trial, traffic } = health
+  return { everyMs, holders: holders.map(holderWords), ageMs, isOverdue, problems, lack, trial, ...traffic }
 }
 
 /** One volume. Only its own peer is believed about its size. */
@@ -60,6 +60,11 @@ export function copyComplaint(copy: CopyStatus | undefined): string | undefined 
   const phrases = copy.isOverdue ? [overdueWords(copy), ...copy.problems] : copy.problems
   return phrases.length === 0 ? undefined : phrases.join('; ')
 }
+
+/** The phrase for copies that send much, and what to do about it. */
+export const trafficWords = ({ dailyBytes = 0 }: Pick<CopyStatus, 'dailyBytes'>): string =>
+  `copies send about ${Math.round(dailyBytes / 1e9)} GB a day`
+export const trafficRemedy = 'On a metered or slow connection, set a longer shoal.dev/copy-every on the claim.'
 
 function troubleRank({ copy }: VolumeStatus): number {
   if (copy?.isOverdue === true) return 2
@@ -113,13 +118,27 @@ const namedMost = 5
 
 /** What is wrong with copies, in a few sentences however many volumes there are. */
 export function copyFindings({ used }: Pick<VolumesStatus, 'used'>): readonly ReportedFinding[] {
+  return [...faultFindings(used), ...used.flatMap(trafficFindings).slice(0, namedMost)]
+}
+
+function claimSubject(claim: string): ReportedFinding['subjects'] {
+  const [namespace = '', name = ''] = claim.split('/')
+  return [{ kind: 'PersistentVolumeClaim', namespace, name }]
+}
+
+function trafficFindings({ claim, peer, copy }: VolumeStatus): readonly ReportedFinding[] {
+  if (copy?.sendsMuch !== true) return []
+  const cause = `the volume ${claim} on ${peer}: its ${trafficWords(copy)}`
+  return [reported(claimSubject(claim), warning('copy-traffic', cause, trafficRemedy))]
+}
+
+function faultFindings(used: readonly VolumeStatus[]): readonly ReportedFinding[] {
   const findings = used.flatMap(({ claim, peer, copy }): readonly ReportedFinding[] => {
     const complaint = copyComplaint(copy)
     if (complaint === undefined) return []
-    const [namespace = '', name = ''] = claim.split('/')
     const cause = `the volume ${claim} on ${peer}`
     const found = copy?.isOverdue === true ? broken('copy-overdue', cause) : warning('copy-failed', cause)
-    return [reported([{ kind: 'PersistentVolumeClaim', namespace, name }], quoting(found, complaint))]
+    return [reported(claimSubject(claim), quoting(found, complaint))]
   })
   if (findings.length <= namedMost + 1) return findings
   const rest = findings.slice(namedMost)

@@ -111,6 +111,7 @@ function roundsOf(bench: InstantBench, home: string, onFrozen: (frozenMs: number
     recorder: { event: () => undefined },
     fingerprint: fingerprintOf,
     // The trial read is another machine's work.
+    seeder: { seed: async () => undefined },
     readers: { ask: async () => [] },
   }
   const order = {

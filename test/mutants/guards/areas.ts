@@ -30,7 +30,7 @@ export const areas: readonly Area[] = [
       'node/kubelet/volumes/instant/volume-users.ts standsFor usersOf awaitStops',
     ],
     tests: [
-      'test/node/copies/rounds/{records,round-guards,thinning}.test.ts',
+      'test/node/copies/rounds/{records,round-guards,sending,thinning}.test.ts',
       'test/node/copies/controller/sweeper.test.ts',
       'test/node/kubelet/volumes/instant/volume-users.test.ts',
       'test/node/copies/{filling/*,holding/rights,model/answers,model/copies,model/last-copies}.test.ts',
@@ -282,7 +282,7 @@ export const sample: readonly Area[] = [
   {
     name: 'copies',
     sources: ['node/copies/rounds/{inventory,round,upkeep}.ts', 'node/copies/controller/{sweep-plan,sweeper}.ts'],
-    tests: ['test/node/copies/{rounds/round-guards,controller/sweeper}.test.ts'],
+    tests: ['test/node/copies/{rounds/round-guards,rounds/sending,controller/sweeper}.test.ts'],
   },
   {
     name: 'moves',

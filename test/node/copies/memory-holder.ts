@@ -68,9 +68,14 @@ export class MemoryRestic extends Restic {
     this.#onCall = onCall
   }
 
-  override async init(): Promise<void> {
-    this.#holder.files.set(`${this.#repository}/config/`, 1)
+  override async init(format = 1): Promise<void> {
+    this.#holder.files.set(`${this.#repository}/config/`, format)
     this.#onCall('init')
+  }
+
+  override async enableCompression(): Promise<void> {
+    this.#holder.files.set(`${this.#repository}/config/`, 2)
+    this.#onCall('compress')
   }
 
   override async format(): Promise<number | undefined> {

@@ -12,6 +12,7 @@ import { FolderFiles } from '../../../node/copies/repository/folder-files.ts'
 import { fingerprintOf } from '../../../node/copies/rounds/fingerprint.ts'
 import { Round } from '../../../node/copies/rounds/round.ts'
 import type { Learnt, RoundDeps } from '../../../node/copies/rounds/types.ts'
+import { Seeder } from '../../../node/copies/seeding/seeder.ts'
 import type { PersistentVolume } from '../../../node/objects/generated/core-v1.ts'
 import { assignmentOf, type CopyAssignment } from '../../../node/copies/model/assignment.ts'
 import { type Copy, newestCopy } from '../../../node/copies/model/copies.ts'
@@ -43,12 +44,14 @@ export class CopiesBench {
     })
     const client = createClient(this.api)
     const holders = { filesOf: async (holder: string) => this.holders.get(holder) ?? this.folderFiles(holder) }
+    const repositories = new Repositories({ client, holders, cacheDirectory: join(this.directory, 'cache') })
     this.deps = {
       client,
       clock: this.api.clock,
       logger: silentLogger,
       recorder: { event: (_about, _type, reason, message) => void this.events.push(`${reason}: ${message}`) },
-      repositories: new Repositories({ client, holders, cacheDirectory: join(this.directory, 'cache') }),
+      repositories,
+      seeder: new Seeder({ client, holders, repositories, logger: silentLogger }),
       readers: { ask: async () => [] },
       volumesDirectory: join(this.directory, 'volumes'),
       fingerprint: (folder, signal) => fingerprintOf(folder, signal, 0),

@@ -67,6 +67,10 @@ class ClientPlace implements Place {
     return sizeBytes
   }
 
+  async copy(from: string, to: string): Promise<void> {
+    await this.#ask({ kind: 'copy', name: to, from })
+  }
+
   async open(name: string, { start, end }: ByteRange = { start: 0, end: Infinity }): Promise<Readable> {
     const read = async (from: number): Promise<Uint8Array> => {
       const range = { start: from, end: Math.min(end, from + clientPartBytes - 1) }

@@ -23,6 +23,7 @@ interface Upload {
 type Result = Outcome & { readonly data?: Uint8Array }
 
 const listings: readonly Operation['kind'][] = ['list', 'listBelow', 'folders']
+const refusal: Result = { failure: 'the command does not allow this' }
 
 export class FolderServer {
   /** To be sent to the peer. */
@@ -67,7 +68,7 @@ export class FolderServer {
     if (this.replies.writable) this.replies.write(encodeMessage({ id: request.id, header, data }))
   }
 
-  #isAllowed({ kind, name }: Operation): boolean {
+  #isAllowed({ kind, name }: Pick<Operation, 'kind' | 'name'>): boolean {
     if (name.split('/').includes('..')) return false
     if (listings.includes(kind)) return true
     if (kind !== 'read' && !this.#rules.isWritable) return false
@@ -75,7 +76,7 @@ export class FolderServer {
   }
 
   async #perform({ header: operation, data }: Message<Operation>): Promise<Result> {
-    if (!this.#isAllowed(operation)) return { failure: 'the command does not allow this' }
+    if (!this.#isAllowed(operation)) return refusal
     const { name } = operation
     const { isShared } = this.#rules
     const shown = (files: readonly Kept[]): Result => ({ files: files.filter((file) => isShared(file.name)) })
@@ -88,6 +89,10 @@ export class FolderServer {
         return { folders: (await this.#place.folders(name)).filter((folder) => isShared(`${name}/${folder}/`)) }
       case 'read':
         return { data: await this.#read(name, operation.range) }
+      case 'copy':
+        if (!this.#isAllowed({ kind: 'read', name: operation.from })) return refusal
+        await this.#place.copy(operation.from, name)
+        return {}
       case 'remove':
         await this.#place.remove(name)
         return {}

@@ -8,6 +8,7 @@ import type { ByteRange, Kept } from '../types.ts'
 /** What the peer wants. A file is saved by `write` for each part, and then `commit` or `discard`. */
 export type Operation =
   | { readonly kind: 'list' | 'listBelow' | 'folders' | 'remove' | 'removeBelow'; readonly name: string }
+  | { readonly kind: 'copy'; readonly name: string; readonly from: string }
   | { readonly kind: 'read'; readonly name: string; readonly range: ByteRange }
   | { readonly kind: 'write' | 'commit' | 'discard'; readonly name: string; readonly upload: number }
 
@@ -64,6 +65,7 @@ const isFile: Check = (file) =>
 const fieldChecks = new Map<string, Check>([
   ['kind', isText],
   ['name', isText],
+  ['from', isText],
   ['upload', isNumber],
   ['range', (range) => isObject(range) && isNumber(range['start']) && isNumber(range['end'])],
   ['failure', isText],

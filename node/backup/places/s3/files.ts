@@ -8,6 +8,7 @@ import type { BucketAccess } from '../access.ts'
 import type { ByteRange } from '../types.ts'
 import { completion, type Listing, type Page, pageIn, textIn } from './answers.ts'
 import { BucketClient, type Patience } from './client.ts'
+import { pathOfKey } from './signing.ts'
 
 const partialContent = 206
 const refused = (reason: string): Error => placeRefused.make({ reason, code: '', isPassing: false })
@@ -15,9 +16,11 @@ const refused = (reason: string): Error => placeRefused.make({ reason, code: '',
 /** Its functions throw as those of `BucketClient`. */
 export class BucketFiles {
   readonly #client: BucketClient
+  readonly #bucket: string
 
   constructor(access: BucketAccess, patience?: Patience) {
     this.#client = new BucketClient(access, patience)
+    this.#bucket = access.endpoint.slice(access.endpoint.lastIndexOf('/') + 1)
   }
 
   /**
@@ -69,6 +72,12 @@ export class BucketFiles {
       if (!placeRefused.is(error) || error.details.code !== 'NoSuchUpload') throw error
       return false
     }
+  }
+
+  /** Has the server copy a file of at most 5 GB (CopyObject). */
+  async copy(from: string, key: string): Promise<void> {
+    const headers = { 'x-amz-copy-source': pathOfKey(`${this.#bucket}/${from}`) }
+    await this.#client.ask({ method: 'PUT', key, headers, body: new Uint8Array() }, 'CopyObjectResult')
   }
 
   /** The bytes of a file, or some of them. */

@@ -22,8 +22,11 @@ export interface BucketRequest {
 const escaped = (text: string): string =>
   encodeURIComponent(text).replaceAll(/[!'()*]/g, (sign) => `%${sign.charCodeAt(0).toString(16).toUpperCase()}`)
 
+/** A key as it is written in a URL or header. */
+export const pathOfKey = (key: string): string => `/${key.split('/').map(escaped).join('/')}`
+
 function urlOf(endpoint: string, { key, query = {} }: BucketRequest): URL {
-  const path = key === '' ? '' : `/${key.split('/').map(escaped).join('/')}`
+  const path = key === '' ? '' : pathOfKey(key)
   const pairs = Object.entries(query).map(([name, value]) => `${name}=${escaped(value)}`)
   return new URL(`${endpoint}${path}${pairs.length === 0 ? '' : '?'}${pairs.join('&')}`)
 }

@@ -67,10 +67,10 @@ describe('control / volumes / overview', () => {
 
   it('lists those in trouble first, and complains about them', async () => {
     deepEqual(await statusLines(partsOf(few)), [
-      'VOLUME           PEER    SIZE       COPY                 HELD BY        TRIAL RESTORE',
-      'default/mail     amber   700.0 MB   3h10m old, OVERDUE   basil, coral   none yet',
-      'default/photos   amber   41.0 GB    12m old              basil, coral   none yet',
-      'default/cache    amber   -          none                 -              -',
+      'VOLUME           PEER    SIZE       COPY                 HELD BY        TRIAL RESTORE   SENT/DAY',
+      'default/mail     amber   700.0 MB   3h10m old, OVERDUE   basil, coral   none yet        -',
+      'default/photos   amber   41.0 GB    12m old              basil, coral   none yet        -',
+      'default/cache    amber   -          none                 -              -               -',
       'set aside: 1 volume; `shoal volume list` names them, `shoal volume discard` deletes one',
       'kept for shoal undo: 1 deleted volume (2.0 MB); `shoal volume deleted` names them',
       '',

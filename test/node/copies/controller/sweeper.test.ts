@@ -16,6 +16,7 @@ import { bucketHolder, keySecretName } from '../../../../node/copies/model/names
 import { MemoryHolder } from '../memory-holder.ts'
 import {
   copiedVolume,
+  dayMs,
   makeAssignment,
   makeRepository,
   makeSnapshot,
@@ -38,8 +39,8 @@ describe('copies / controller / sweeper', () => {
   const keys = (): Secret[] => api.all(keysPath)
   const hold = (repository: string): void => void holder.files.set(`${repository}/config/`, 1)
 
-  function addKey(key = testKey, cluster = 'ours'): void {
-    const annotations = { [keyClusterAnnotation]: cluster, [keyVolumeAnnotation]: 'v' }
+  function addKey(key = testKey, cluster = 'ours', volume = 'v'): void {
+    const annotations = { [keyClusterAnnotation]: cluster, [keyVolumeAnnotation]: volume }
     api.put(keysPath, { metadata: { name: keySecretName(key), annotations, finalizers: [keyFinalizer] } })
   }
 
@@ -67,6 +68,16 @@ describe('copies / controller / sweeper', () => {
       holders: async () => ({ filesOf }),
       view: () => ({ cluster: 'ours', keys: keys(), volumes, nodes, nowMs: api.clock.wallMs() }),
     })
+  })
+
+  it('keeps the key of an existing claim for 90 days after its copies', async () => {
+    const uid = crypto.randomUUID()
+    addKey(testKey, 'ours', `pvc-${uid}-1`)
+    volumes = [{ metadata: { name: 'other' } }, { metadata: { name: 'moved' }, spec: { claimRef: { uid } } }]
+    await sweep()
+    deepEqual(await sweep(keptUnusedMs), [[], 1])
+    deepEqual(await sweep(89 * dayMs), [[], 1])
+    deepEqual(await sweep(dayMs), [[], 0])
   })
 
   it('removes the copies of a deleted volume and their key after the grace period, and no others', async () => {

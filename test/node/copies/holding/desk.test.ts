@@ -108,7 +108,15 @@ describe('copies / holding / desk', () => {
         makeRoom: () => Promise.resolve(false),
       })
       const readers = { read: async ({ id }: { readonly id: string }) => `${self} has tried ${id}` }
-      const desk = new Desk({ self, readers, holders, isFullPeer, volumes: () => (isFullPeer(self) ? volumes : []) })
+      const seeder = { seed: async () => undefined }
+      const desk = new Desk({
+        self,
+        readers,
+        seeder,
+        holders,
+        isFullPeer,
+        volumes: () => (isFullPeer(self) ? volumes : []),
+      })
       const server = createServer(
         { cert: certificates.server.certificate, key: certificates.server.key, ca, requestCert: true },
         (request, response) => {

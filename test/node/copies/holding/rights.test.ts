@@ -27,6 +27,7 @@ describe('copies / holding / rights', () => {
       self,
       holders: { filesOf: async () => holder },
       readers: { read: async () => '' },
+      seeder: { seed: async ({ repository }) => void holder.files.set(`${repository}/config/`, 1) },
       isFullPeer: (node) => node === 'b',
       volumes: () => volumes,
     })
@@ -50,6 +51,12 @@ describe('copies / holding / rights', () => {
   beforeEach(() => {
     holder = new MemoryHolder()
     desk = deskOf('b')
+  })
+
+  it('seeds only a repository that the guest may write', async () => {
+    for (const method of ['GET', 'POST']) equal(await status(method, `${source}/seed`), 403)
+    equal(await status('POST', `${own}/seed`), 200)
+    deepEqual(await holder.repositories(), [own])
   })
 
   for (const [who, repository, asked, methods] of [
