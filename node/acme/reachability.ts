@@ -120,7 +120,7 @@ export function obstacleIn(host: string, findings: readonly Finding[], own: read
       : `nothing answers on port 80 (${wrong.cause})`
   const record = `The ${isIPv6(address) ? 'AAAA' : 'A'} record of ${host} leads to ${address}`
   if (own.includes(address)) {
-    const message = `${record}, an address of the cluster, where ${what}. See that the peer runs, is up to date, and has port 80 to itself.`
+    const message = `${record}, an address of the cluster, where ${what}. See that the node runs, is up to date, and has port 80 to itself.`
     return { reason: 'PeerNotAnswering', message, isInconclusive }
   }
   const remedy = isServed ? 'Remove that record.' : pointIt(own)

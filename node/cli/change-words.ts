@@ -91,8 +91,8 @@ export function diffLines({ changes, missed, journal, peer }: ChangesView, isDet
       : list),
     ...missed.map(({ from, to }) =>
       Date.parse(from) === 0
-        ? `${peer} joined at ${timeWords(to)}: other peers know what was before.`
-        : `${peer} was away from ${timeWords(from)} to ${timeWords(to)}: other peers know what was changed then.`,
+        ? `${peer} joined at ${timeWords(to)}: other nodes know what was before.`
+        : `${peer} was away from ${timeWords(from)} to ${timeWords(to)}: other nodes know what was changed then.`,
     ),
   ]
 }

@@ -127,7 +127,7 @@ export class Collection<T extends Item> {
           this.#tell()
           return
         }
-        this.trouble = error instanceof Refused ? error.message : 'no peer answers at this address'
+        this.trouble = error instanceof Refused ? error.message : 'no node answers at this address'
         this.#tell()
         await new Promise((resolve) => setTimeout(resolve, backOff.nextMs(error)))
       }

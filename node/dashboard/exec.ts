@@ -36,7 +36,7 @@ export function openShell(pod: Pod, container: string, take: (bytes: Uint8Array)
     if (channel === 3) status += new TextDecoder().decode(bytes)
     else take(bytes)
   }
-  socket.onclose = () => end(status !== '' ? wordOf(status) : wasOpen ? 'The connection was lost: the peer that led here, or the one where the Pod runs, does not answer.' : 'No shell could be opened: the container may have none, or you may not open one.')
+  socket.onclose = () => end(status !== '' ? wordOf(status) : wasOpen ? 'The connection was lost: the node that led here, or the one where the Pod runs, does not answer.' : 'No shell could be opened: the container may have none, or you may not open one.')
   const send = (channel: number, text: string): void => {
     const bytes = new TextEncoder().encode(text)
     const frame = new Uint8Array(bytes.length + 1)

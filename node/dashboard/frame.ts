@@ -145,7 +145,7 @@ function Silence({ others }: { readonly others: readonly string[] }): JSX.Elemen
   return h(
     'p',
     { class: 'silence', role: 'alert' },
-    'This peer does not answer. What you see is how it was. ',
+    'This node does not answer. What you see is how it was. ',
     others.length === 0
       ? undefined
       : [
@@ -175,7 +175,7 @@ function NoQuorum({ staleMs }: { readonly staleMs: number }): JSX.Element {
   return h(
     'p',
     { class: 'silence' },
-    h('span', { role: 'alert' }, `This peer has no quorum. ${noQuorumEffect} `),
+    h('span', { role: 'alert' }, `This node has no quorum. ${noQuorumEffect} `),
     h('span', null, `What you see is about ${duration(staleMs)} old.`),
   )
 }

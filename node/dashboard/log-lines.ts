@@ -80,7 +80,7 @@ export async function followLog(
       tell(
         error instanceof Refused
           ? `Waiting: ${error.message}`
-          : 'The connection was lost. The log goes on as soon as a peer answers.',
+          : 'The connection was lost. The log goes on as soon as a node answers.',
       )
     }
     await new Promise((resolve) => setTimeout(resolve, backOff.nextMs(failure)))

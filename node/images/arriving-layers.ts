@@ -56,7 +56,7 @@ export class ArrivingLayers {
       throw failure(
         409,
         'Conflict',
-        `this peer does not wait for byte ${offset} of that layer, so its image must be offered again`,
+        `this node does not wait for byte ${offset} of that layer, so its image must be offered again`,
       )
     if (offset + piece.length > size)
       throw badRequest(`the layer ${digest} was offered with ${size} bytes, and this piece goes beyond them`)

@@ -69,7 +69,7 @@ export class Lookups {
     const key = JSON.stringify([namespace, image, pull])
     const running = this.#running.get(key)
     if (running !== undefined) return running
-    if (this.#running.size >= lookupsAtOnce) throw tooManyRequests(`this peer is looking up ${lookupsAtOnce} images`)
+    if (this.#running.size >= lookupsAtOnce) throw tooManyRequests(`this node is looking up ${lookupsAtOnce} images`)
     const started = this.#lookUp(namespace, image, pull).finally(() => this.#running.delete(key))
     this.#running.set(key, started)
     return started

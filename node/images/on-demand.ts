@@ -34,7 +34,7 @@ export function uploadsOnDemand(): UploadsOnDemand {
     },
     answer: async (call, info) => {
       const deps = given
-      if (deps === undefined) throw serviceUnavailable('this peer is starting')
+      if (deps === undefined) throw serviceUnavailable('this node is starting')
       if (call.method === 'POST' && info.name === lookupName) {
         lookups ??= import('./lookups.ts').then(({ Lookups }) => new Lookups(deps))
         return (await lookups).answer(call, info.namespace)

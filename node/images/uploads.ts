@@ -115,7 +115,7 @@ export class Uploads {
   }
 
   #begin(namespace: string, reference: string, image: DescribedImage): Job {
-    if (this.#jobs.size >= offersAtOnce) throw tooManyRequests(`this peer is storing ${offersAtOnce} images already`)
+    if (this.#jobs.size >= offersAtOnce) throw tooManyRequests(`this node is storing ${offersAtOnce} images already`)
     const job: Job = { step: 'looking for its layers in the cluster', outcome: undefined }
     this.#jobs.set(reference, job)
     job.outcome = this.#work(job, namespace, reference, image).finally(() => this.#jobs.delete(reference))

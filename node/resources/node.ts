@@ -110,7 +110,7 @@ function validate(errors: FieldErrors, node: JsonOf<Node>, old: JsonOf<Node> | u
 function warnings(node: JsonOf<Node>): readonly string[] {
   const texts = stringsIn(node, 'spec', 'podCIDRs').flatMap((range, at) => cidrWarnings(`spec.podCIDRs[${at}]`, range))
   if (stringIn(node, 'spec', 'externalID') !== '') texts.unshift('spec.externalID: this field is deprecated, and is unused by Kubernetes')
-  if (has(node, 'metadata', 'labels', excludedLabel)) texts.push(noEffect(`label ${excludedLabel}`, 'any peer may answer for an address'))
+  if (has(node, 'metadata', 'labels', excludedLabel)) texts.push(noEffect(`label ${excludedLabel}`, 'any node may answer for an address'))
   return texts
 }
 

@@ -52,7 +52,7 @@ export function majorityHindrance(machine: Machine, machines: readonly Machine[]
   const others = voters.filter((voter) => voter !== machine && voter.state === 'alive' && voter.ready)
   if (voters.length === 1 || others.length > voters.length / 2) return undefined
   const missing = voters.filter((voter) => voter !== machine && !others.includes(voter)).map(({ name }) => name)
-  return `the other voters would be no majority${missing.length === 0 ? '' : ` without ${missing.join(', ')}`}`
+  return `the other voters would have no quorum${missing.length === 0 ? '' : ` without ${missing.join(', ')}`}`
 }
 
 export interface Choice {

@@ -63,7 +63,7 @@ export async function answerCommand(
   if (run === undefined) throw noSuchResource()
   const path = call.path.slice(controlPrefix.length)
   const route = openRouteOf(routes, call.method, path)
-  if (route === undefined) throw forbiddenPath(`${call.method} ${path} is not served through the API: run it on a peer`)
+  if (route === undefined) throw forbiddenPath(`${call.method} ${path} is not served through the API: run it on a node`)
   if (isFromBrowser(call)) throw forbiddenPath('commands are not accepted from browsers or dashboard sessions')
 
   const caller = { name: call.user.name, isOwner: isOwner(call, certificate) }

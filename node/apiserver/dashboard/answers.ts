@@ -15,7 +15,7 @@ const guarded: Headers = {
 }
 
 /** Why there is no session, though whoever wants one may have it. */
-export const unsigned = 'No peer can sign a session now; the cluster may be without a majority.'
+export const unsigned = 'No node can sign a session now; the cluster may be without a quorum.'
 
 /** Answers the request; returns the status. */
 export function send(exchange: Exchange, code: number, headers: Headers, bytes: Uint8Array = new Uint8Array()): number {

@@ -10,7 +10,7 @@ const ageStepMs = 10_000
 
 function warningText(ageMs: number): string {
   const age = shortDuration(Math.ceil(ageMs / ageStepMs) * ageStepMs)
-  return `no quorum: this answer is about ${age} old, and nothing can be changed through this peer; see "shoal why"`
+  return `no quorum: this answer is about ${age} old, and nothing can be changed through this node; see "shoal why"`
 }
 
 /** The exchange, whose answer has the warning if there is no quorum. Clients that are refused access learn nothing. */

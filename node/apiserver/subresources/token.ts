@@ -50,7 +50,7 @@ async function requestToken({ rest, tokens }: SubresourceDeps, call: Call, targe
   const isProjected = seconds === projectedSeconds && bound?.kind === 'Pod' && asked.length === 0
   const subject = { namespace, name, uid, ...(bound === undefined ? {} : { bound }) }
   const issued = await tokens.issue(subject, audiences, isProjected ? tokenMostSeconds : seconds)
-  if (issued === undefined) throw serviceUnavailable('no peer that holds the key of service account tokens can be reached')
+  if (issued === undefined) throw serviceUnavailable('no node that holds the key of service account tokens can be reached')
   const shownMs = isProjected ? rest.clock.wallMs() + seconds * 1000 : issued.expiresMs
   const spec: JsonObject = { audiences, expirationSeconds: seconds, boundObjectRef: objectOrNull(object) }
   const claimed = claimFields(requestKind, undefined, { ...object, spec: { ...objectIn(object, 'spec'), expirationSeconds: askedSeconds } }, options, 'token', rest.clock.wallMs())

@@ -37,7 +37,7 @@ export interface Bearer {
 }
 
 const takenBack = 'this kubeconfig was taken back, or has expired'
-const cutOff = 'this peer reaches no quorum, so it cannot know whether the kubeconfig still counts; ask another peer'
+const cutOff = 'this node reaches no quorum, so it cannot know whether the kubeconfig still counts; ask another node'
 
 /** Whether {@link Authenticator.lapse} can ever say something of this user. */
 export const mayLapse = ({ extra }: User): boolean =>

@@ -57,7 +57,7 @@ export class OpenStreams {
     const isCutOff = clock.bootMs() - (this.#cutOffSinceMs ?? Infinity) >= cutOffMostMs
     for (const open of this.#open) {
       const isPersonal = open.user.extra?.[kubeconfigFact] !== undefined
-      const why = isCutOff && isPersonal ? 'this peer reaches no quorum' : await authenticator.lapse(open.user)
+      const why = isCutOff && isPersonal ? 'this node reaches no quorum' : await authenticator.lapse(open.user)
       if (why === undefined || !this.#open.has(open)) continue
       this.#forget(open)
       open.end(why)

@@ -50,10 +50,10 @@ function component(name: string, isHealthy: boolean, otherwise: string): JsonObj
 async function components({ rest, isWorking }: UnstoredDeps): Promise<readonly JsonObject[]> {
   const hasQuorum = (await rest.storage.fresh()) === undefined
   const ofWork = (name: string, work: Work): JsonObject =>
-    component(name, hasQuorum && isWorking(work), 'no peer does this work now; see shoal status')
+    component(name, hasQuorum && isWorking(work), 'no node does this work now; see shoal status')
   return [
     ofWork('controller-manager', 'controllers'),
-    component('etcd-0', hasQuorum, 'this peer reaches no quorum; see shoal doctor'),
+    component('etcd-0', hasQuorum, 'this node reaches no quorum; see shoal doctor'),
     ofWork('scheduler', 'scheduler'),
   ]
 }

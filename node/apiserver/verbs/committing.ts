@@ -35,7 +35,7 @@ export function fenceGuards(fence: Fence | undefined): readonly Guard[] {
   if (fence === undefined) return []
   return [{
     condition: { kind: 'assignment', work: fence.work, epoch: fence.epoch },
-    refused: () => failure(409, 'Conflict', `this peer no longer holds the work "${fence.work}" (epoch ${fence.epoch}): another peer does it now`, { name: fence.work, kind: 'works' }),
+    refused: () => failure(409, 'Conflict', `this node no longer holds the work "${fence.work}" (epoch ${fence.epoch}): another node does it now`, { name: fence.work, kind: 'works' }),
   }]
 }
 

@@ -39,7 +39,7 @@ export const wouldLockOut = defineError<{ readonly peer: string }>({
   code: 'SHOAL_WOULD_LOCK_OUT',
   message: ({ peer }) => `your kubeconfig was issued by ${peer}, and you would lose access to the cluster with it`,
   remedy:
-    'Nothing was changed. Get a new one from another node with `shoal kubeconfig --merge --server https://PEER:6443`, then try again.',
+    'Nothing was changed. Get a new one from another node with `shoal kubeconfig --merge --server https://NODE:6443`, then try again.',
 })
 
 export const scheduleNeedsPeers = defineError<{ readonly folder: string }>({

@@ -44,7 +44,7 @@ export async function setUpAudit(
     file ?? 'the setting',
   )
   context.out(
-    'All peers record requests now. `shoal audit log` reads them, and `shoal audit policy` prints what is recorded.',
+    'All nodes record requests now. `shoal audit log` reads them, and `shoal audit policy` prints what is recorded.',
   )
 }
 
@@ -79,7 +79,7 @@ const formerText = (names: readonly string[]): string =>
   `${someOf(names)} held the state earlier. What was recorded then is not shown here: it lies in /var/lib/shoal/audit on each of them`
 
 const missingText = ({ name, failure }: PeerLog): string =>
-  `${name} did not answer, so events of that peer are missing: ${failure}`
+  `${name} did not answer, so events of that node are missing: ${failure}`
 
 /**
  * Prints what comes, until the command is ended. Each peer is asked by itself, so one that is silent holds up no other.

@@ -167,7 +167,7 @@ export async function setUpProviders(
     await setUpWithSecret(connection, readClientSecret(secretFile), flags)
   }
   const status = await askProviders(connection)
-  context.out(`The configuration is in effect on all peers.\n\n${statusText(status, server)}`)
+  context.out(`The configuration is in effect on all nodes.\n\n${statusText(status, server)}`)
   if (objectsIn(status, 'providers').length === 0) return
   const binding = `kubectl create clusterrolebinding team --clusterrole view --group ${file === undefined ? prefix : ''}GROUP`
   context.out(`\nNext, give rights and hand out a kubeconfig:\n  ${binding}\n  shoal oidc kubeconfig > team.kubeconfig`)

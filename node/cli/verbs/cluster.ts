@@ -78,11 +78,11 @@ function show(status: ClusterStatus, isVerbose: boolean): readonly string[] {
   const allComplaints = status.volumes === undefined ? [] : complaintLines(status.volumes)
   const complaints = isVerbose || status.peers.length <= fewMachines ? allComplaints : firstLines(allComplaints)
   return [
-    ...(status.removed ? ['this peer was removed from the cluster and takes no writes; what follows is what it knew then', 'to come back: `shoal leave` here, which keeps its volumes, and then `shoal join <invitation>` under the same name', ''] : []),
+    ...(status.removed ? ['this node was removed from the cluster and takes no writes; what follows is what it knew then', 'to come back: `shoal leave` here, which keeps its volumes, and then `shoal join <invitation>` under the same name', ''] : []),
     `cluster ${status.cluster}${incarnation}  term ${status.term}  leader ${known(status.leader)}  revision ${known(status.revision)}  features ${status.featureLevel}${versionWords(status.peers)}`,
     ...machineLines(status.peers, isVerbose),
     ...showPaths(status, isVerbose),
-    ...(status.sharedApi === undefined ? [] : ['', `the API of whichever peer lives: ${status.sharedApi}`]),
+    ...(status.sharedApi === undefined ? [] : ['', `shared API address: ${status.sharedApi}`]),
     ...(status.volumes === undefined ? [] : ['', ...volumeLines(status.volumes, isVerbose), ...complaints]),
     ...(status.backup === undefined ? [] : ['', describeBackup(status.backup), backupTrialLine(status.backup)]),
     ...(status.rotation === undefined ? [] : ['', describeRotation(status.rotation)]),
@@ -167,7 +167,7 @@ export const leaveVerb = defineVerb({
   run: async (context, _args, flags) => {
     requireOwnMachine(context, flags, 'leave', 'It removes the node that it runs on. For a permanently lost node, use `shoal peer remove NAME`')
     await leaveCluster(context, flags)
-    context.out('this peer has left the cluster')
+    context.out('this node has left the cluster')
     return 0
   },
 })

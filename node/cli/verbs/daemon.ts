@@ -24,7 +24,7 @@ const foundingFields: Record<string, FoundingField> = { overlay: 'overlay', 'pod
 
 /** What to do after the first peer. */
 const afterInit = [
-  'This machine is the first peer of a new cluster. To continue:',
+  'This machine is the first node of a new cluster. To continue:',
   '  shoal token create              # an invitation; then, on each further machine: shoal join <invitation>',
   '  shoal kubeconfig > ~/.kube/config',
   '  shoal status',
@@ -78,7 +78,7 @@ export const joinVerb = defineVerb({
   flags: [],
   takesOptions: true,
   examples: ['shoal join shoal1.…', 'shoal join shoal1.… --name beta', 'shoal join - < mail.txt'],
-  run: async (context, parts, _flags, options) => become(context, options, { kind: 'join', invitation: await invitationOf(parts.join(' ')) }, ['This machine is a peer of the cluster. `shoal status` shows all of them.']),
+  run: async (context, parts, _flags, options) => become(context, options, { kind: 'join', invitation: await invitationOf(parts.join(' ')) }, ['This machine is a node of the cluster. `shoal status` shows all of them.']),
 })
 
 const forever = (): Promise<number> => new Promise(() => undefined)

@@ -93,7 +93,7 @@ async function killDaemon(cluster: LocalCluster, client: Client, port: number, p
   progress.step(`killed the daemon of ${victim} (kill -9 ${pid}); its Pods run on`)
   const others = cluster.machines.map((machine) => machine.name).filter((name) => name !== victim)
   const servedMs = await until('the other nodes did not serve requests', () => serves(cluster, others, port))
-  progress.step(`the page answers through every other peer after ${seconds(servedMs)}`)
+  progress.step(`the page answers through every other node after ${seconds(servedMs)}`)
   const backMs = await until('the daemon did not restart', async () => (await isMember(cluster, victim)) && (await nodeReady(client, victim)) && (await serves(cluster, [victim], port)))
   const same = (await webPods(client)).map((pod) => pod.metadata.uid).sort().join() === before
   progress.step(`${victim} is back after ${seconds(backMs)}; ${same ? 'its Pods were adopted, none was restarted' : 'Pods were replaced'}`)
@@ -112,8 +112,8 @@ async function killMachine(cluster: LocalCluster, client: Client, port: number, 
       return ready.filter((pod) => pod.spec?.nodeName !== victim).length >= 3
     }, () => whyNotReady(client)),
   ])
-  progress.step(`kubectl works through another peer after ${seconds(answered)}`)
-  progress.step(`the page answers through every other peer, ${goodRequests} times in a row, after ${seconds(served)}`)
+  progress.step(`kubectl works through another node after ${seconds(answered)}`)
+  progress.step(`the page answers through every other node, ${goodRequests} times in a row, after ${seconds(served)}`)
   progress.step(`3 Pods are Ready elsewhere after ${seconds(healed)}`)
   await cluster.startMachine(victim)
   const backMs = await until('the node did not return', async () => (await nodeReady(client, victim).catch(() => false)) && (await serves(cluster, [victim], port)))

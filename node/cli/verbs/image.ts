@@ -19,7 +19,7 @@ function told(archive: Readable, progress: Progress): Readable {
       bytes += chunk.length
       yield chunk
     }
-    progress.step(`${sent()}; all peers load the image`)
+    progress.step(`${sent()}; all nodes load the image`)
   }
   return Readable.from(counted(), { objectMode: false })
 }

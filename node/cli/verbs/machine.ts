@@ -127,7 +127,7 @@ export const upVerb = defineVerb({
       `  export KUBECONFIG=${kubeconfig}`,
       '  kubectl get nodes',
       // The demo needs load balancer addresses, which only the flat yard has.
-      config.homes === undefined ? '  shoal demo          # the web example, a killed peer, and the healing' : '  shoal machine --help  # moves, restarts of routers, bad lines',
+      config.homes === undefined ? '  shoal demo          # the web example, a killed node, and the healing' : '  shoal machine --help  # moves, restarts of routers, bad lines',
       '  shoal status',
       '  shoal down          # --purge removes the data',
     ])

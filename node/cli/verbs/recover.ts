@@ -88,7 +88,7 @@ export const recoverVerb = defineVerb({
     await findTarget(context, flags)
     if (flags.rejoin === true) {
       await askDaemon(context, flags, controlRoutes.rejoin.request())
-      context.out('this peer takes the newer incarnation; what it held stays beside it on its disk')
+      context.out('this node takes the newer incarnation; what it held stays beside it on its disk')
       return 0
     }
     if (flags.newKeys === true && flags.alone !== true) {
@@ -123,7 +123,7 @@ export const recoverVerb = defineVerb({
       await ask(controlRoutes.replaceLostKeys.request({ timeoutMs: surveyTimeoutMs }))
       context.out(newKeys)
     }
-    context.out(`${preview.chosen} went on alone: incarnation ${incarnation}. Peers that come back fetch its state; remove the lost ones with \`shoal peer remove\`.`)
+    context.out(`${preview.chosen} went on alone: incarnation ${incarnation}. Nodes that come back fetch its state; remove the lost ones with \`shoal peer remove\`.`)
     return 0
   },
 })

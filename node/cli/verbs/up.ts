@@ -243,11 +243,11 @@ async function allReady(machines: readonly MachineLayout[], { readyMs }: Pace, p
   const isReady = await pollUntil(async () => {
     const ready = await readyNodes(machines)
     if (ready !== undefined) missing = machines.filter((machine) => !ready.includes(machine.name))
-    if (missing.length > 0) now.step(`${machines.length - missing.length} of ${machines.length} peers are Ready`)
+    if (missing.length > 0) now.step(`${machines.length - missing.length} of ${machines.length} nodes are Ready`)
     return missing.length === 0
   }, { everyMs: pollMs, timeoutMs: readyMs })
   if (!isReady) throw notReady.make({ what: 'not every node was Ready', seconds: Math.round(readyMs / 1000), hint: missing.map((machine) => `${machine.name}: ${lastWords(machine)}`).join('\n') })
-  progress.step(`${machines.length} peers are Ready`)
+  progress.step(`${machines.length} nodes are Ready`)
 }
 
 /** Starts (or completes) the cluster of this home; resolves when every machine's Node is Ready, or apart, when every daemon answers. */

@@ -35,7 +35,7 @@ export function describeLoss(volume: ListedVolume): readonly string[] {
     : `If ${volume.peer} returns, the folder is kept there, and ${volume.volume} remains as Released.`
   const copied = `It has a copy (${copyCell(volume.copy)}); to recover from it instead: shoal volume recover ${volume.claim}. If you abandon the volume, it is set aside with its copies.`
   return [
-    `${volume.claim}: ${volume.size} of class ${volume.storageClass || '-'}, made ${volume.age} ago, on the peer ${peerWords(volume.peer, volume.peerState)}; used by ${users || 'no Pod'}.`,
+    `${volume.claim}: ${volume.size} of class ${volume.storageClass || '-'}, made ${volume.age} ago, on the node ${peerWords(volume.peer, volume.peerState)}; used by ${users || 'no Pod'}.`,
     `If you abandon it, its Pods lose all of its data. The claim is recreated empty on another node.`,
     volume.copy?.ageMs === undefined ? fate : copied,
   ]
@@ -90,7 +90,7 @@ export const volumeAbandonVerb = defineVerb({
     if (volume === undefined) throw requestRefused.make({ message: `the claim ${claim} was only just created` })
     context.out((await remade(context, flags, volume))
       ? `${claim} is recreated, and gets an empty volume where its Pod runs.`
-      : `${claim} is abandoned, and will be recreated when no Pod uses it: ${volume.pods.map((pod) => `${pod.name} on ${pod.node || 'no peer'}`).join(', ')}.`)
+      : `${claim} is abandoned, and will be recreated when no Pod uses it: ${volume.pods.map((pod) => `${pod.name} on ${pod.node || 'no node'}`).join(', ')}.`)
     return 0
   },
 })

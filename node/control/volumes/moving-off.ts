@@ -52,7 +52,7 @@ export async function moveOff({ client, store }: MovingParts, peer: string, begi
   const line = (claim: PersistentVolumeClaim, otherwise: string): string =>
     `${keyOf(claim)}: ${progressOf(claim)?.message ?? otherwise}`
   return {
-    moving: claims.filter(isMoving).map((claim) => line(claim, 'moving its volume to another peer')),
+    moving: claims.filter(isMoving).map((claim) => line(claim, 'moving its volume to another node')),
     failed: claims.filter((claim) => !isMoving(claim)).map((claim) => line(claim, 'its volume was made meanwhile')),
   }
 }

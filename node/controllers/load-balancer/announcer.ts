@@ -47,7 +47,7 @@ export function announcerController(deps: ControllerDeps): Controller {
     if (before === said.join()) return settled
     services.assume(await client.patch(name, namespace, { metadata: { uid, annotations: { [announcedByAnnotation]: said.join() } } }))
     for (const [at, { name: peer, address }] of now.entries()) {
-      if (!before.split(',').includes(said[at] ?? '')) events.event(referenceTo(serviceType, service), 'Normal', 'AddressAnnounced', `The peer ${peer} answers for ${address}.`)
+      if (!before.split(',').includes(said[at] ?? '')) events.event(referenceTo(serviceType, service), 'Normal', 'AddressAnnounced', `The node ${peer} answers for ${address}.`)
     }
     return settled
   }

@@ -70,7 +70,7 @@ function wantedAddress(wanted: string, pools: readonly AddressPool[], taken: Rea
 }
 
 function anyAddress(family: Family, pools: readonly AddressPool[], taken: ReadonlyMap<string, string>): AddressPlan {
-  if (pools.length === 0) return { kind: 'waiting', reason: 'NoAddressPool', message: 'There is no address pool. Make an AddressPool (shoal.dev/v1alpha1) with free addresses of the network of the peers.' }
+  if (pools.length === 0) return { kind: 'waiting', reason: 'NoAddressPool', message: 'There is no address pool. Make an AddressPool (shoal.dev/v1alpha1) with free addresses of the network of the nodes.' }
   for (const pool of pools) {
     for (const range of rangesOf(pool)) {
       if (familyOf(addressText(range.first)) !== family) continue

@@ -45,12 +45,12 @@ export function planProvisioning(view: ProvisioningView, storageClass: StorageCl
   const chosen = selectedNodeOf(claim)
   if (chosen === undefined) {
     const node = emptiest(view, storageClass)
-    return node === undefined ? { kind: 'later', reason: 'no Ready peer can have the volume' } : { kind: 'volume', volume: volumeFor(claim, storageClass, node, name) }
+    return node === undefined ? { kind: 'later', reason: 'no Ready node can have the volume' } : { kind: 'volume', volume: volumeFor(claim, storageClass, node, name) }
   }
   const node = nodes.find((one) => one.metadata.name === chosen)
   if (node === undefined) return { kind: 'elsewhere', reason: `failed to get target node: node "${chosen}" not found` }
-  if (isUnreachable(node)) return { kind: 'elsewhere', reason: `the peer ${chosen}, chosen for the volume, is gone; another one is chosen` }
-  if (directoryOf(node) === undefined) return { kind: 'later', reason: `the peer ${chosen} runs a Shoal that makes no volumes: upgrade it` }
+  if (isUnreachable(node)) return { kind: 'elsewhere', reason: `the node ${chosen}, chosen for the volume, is gone; another one is chosen` }
+  if (directoryOf(node) === undefined) return { kind: 'later', reason: `the node ${chosen} runs a Shoal that makes no volumes: upgrade it` }
   return { kind: 'volume', volume: volumeFor(claim, storageClass, node, name) }
 }
 

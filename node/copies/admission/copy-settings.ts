@@ -74,9 +74,9 @@ const isLikeSetting = (name: string): boolean => /^shoal\.dev\/(cop[yi]|come-?ba
 function refusalOf(name: string, text: string, world: AdmissionWorld): string | undefined {
   if (!settingNames.includes(name)) return `is no setting of copies, which are: ${settingNames.join(', ')}`
   if (world.featureLevel() < copiesLevel)
-    return 'volumes have copies only when all peers run a Shoal that can make them: see `shoal upgrade`'
+    return 'volumes have copies only when all nodes run a Shoal that can make them: see `shoal upgrade`'
   const spelling = world.featureLevel() < durationsLevel ? olderSpellingOf(name, text) : undefined
-  if (spelling !== undefined) return `must be written as ${spelling} until all peers are upgraded`
+  if (spelling !== undefined) return `must be written as ${spelling} until all nodes are upgraded`
   return settingRefusal(name, text)
 }
 

@@ -33,7 +33,7 @@ export const replaceRequests: AdmissionPlugin = {
       throw forbidden(
         definition,
         name,
-        'a claim gets another volume only when all peers run a Shoal that can do that: see `shoal upgrade`',
+        'a claim gets another volume only when all nodes run a Shoal that can do that: see `shoal upgrade`',
       )
     const why =
       volume === ''

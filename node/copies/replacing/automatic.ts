@@ -37,7 +37,7 @@ export function whyNotAutomatic(view: AutomaticView): string | undefined {
   if (newestCopy(volume) === undefined) return 'it has no copy'
   const staying = besides(view).find((one) => afterMs(one.claim) === undefined || newestCopy(one.volume) === undefined)
   if (staying !== undefined) return `the claim ${staying.claim.metadata.name} of the same Pod cannot`
-  if (isWave(home, nodes)) return 'many peers went at once, which looks like a power cut or a broken network'
+  if (isWave(home, nodes)) return 'many nodes went at once, which looks like a power cut or a broken network'
   return [view, ...besides(view)].map(view.whyNotMovable).find((reason) => reason !== undefined)
 }
 
@@ -58,7 +58,7 @@ export function planAutomatic(view: AutomaticView): ReplacingPlan | undefined {
     },
     tell: warn(
       'ComingBack',
-      `The peer ${home} is gone for longer than the claim waits: it starts from its copy of ${newestCopy(volume)?.at}.`,
+      `The node ${home} is gone for longer than the claim waits: it starts from its copy of ${newestCopy(volume)?.at}.`,
     ),
   }
 }

@@ -63,7 +63,7 @@ export function planLoss(view: LossView, volume: PersistentVolume): ClaimPlan | 
   const text = remakeText(claim)
   if (text !== undefined && noted !== text) return { step: { kind: 'remember', volume, text } }
   const kept = copiesOf(volume).length === 0 ? '' : ` Its copies are kept: shoal volume copies ${keyOf(claim)}`
-  const message = `The volume ${volume.metadata.name} on the peer ${homeOf(volume) ?? 'that had it'} is given up. The claim is made anew, empty.${kept}`
+  const message = `The volume ${volume.metadata.name} on the node ${homeOf(volume) ?? 'that had it'} is given up. The claim is made anew, empty.${kept}`
   return { step: { kind: 'delete' }, tell: { type: 'Warning', reason: 'VolumeAbandoned', message } }
 }
 
@@ -88,7 +88,7 @@ export function waitingMessage(
     if (home === undefined || (at !== '' && at !== home)) continue
     const { namespace, name } = volume.spec?.claimRef ?? {}
     const how = nodes.some((node) => node.metadata.name === home && isShutDown(node)) ? 'was shut down' : 'is gone'
-    const lost = `The volume of its claim ${name} lies on the peer ${home}, which ${how}`
+    const lost = `The volume of its claim ${name} lies on the node ${home}, which ${how}`
     const copy = newestCopy(volume)
     if (copy !== undefined) return `${lost}. ${outlook(whyNot(volume))} To go on now from the copy of ${copy.at}: shoal volume recover ${namespace}/${name}`
     const held = whyNot(volume) ?? ''

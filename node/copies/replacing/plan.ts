@@ -67,7 +67,7 @@ function takingUp(view: ReplacingView, request: Request): ReplacingPlan {
   const from = homeOf(volume) ?? ''
   const progress: Progress = {
     state: 'running',
-    message: 'waiting for the scheduler to choose a peer',
+    message: 'waiting for the scheduler to choose a node',
     at: timestamp(nowMs),
     request: requestText(request),
     attempt: claim.metadata.resourceVersion ?? '0',
@@ -97,10 +97,10 @@ function obstacleOf(attempt: Attempt): string | undefined {
   const { from, place, noPlace } = progress
   const isGone = goneHome(volume, nodes) !== undefined
   const node = (name: string) => nodes.find(({ metadata }) => metadata.name === name)
-  if (attempt.featureLevel < copiesLevel) return 'not all peers run a Shoal that can do that. See: shoal upgrade'
+  if (attempt.featureLevel < copiesLevel) return 'not all nodes run a Shoal that can do that. See: shoal upgrade'
   if (!isOwnVolume(volume)) return 'Shoal has not made it, and has no copies of it.'
   if (request.source === current && isGone)
-    return `that peer is gone. To go on from a copy: shoal volume recover ${keyOf(claim)}`
+    return `that node is gone. To go on from a copy: shoal volume recover ${keyOf(claim)}`
   if (request.source === current && isToBeFilled(volume)) return 'it is still being filled.'
   if (successorOf(attempt)?.metadata.deletionTimestamp !== undefined) return 'the new volume was deleted.'
   if (request.because === 'peer-loss' && !isGone) return `${from} is back.`
@@ -110,8 +110,8 @@ function obstacleOf(attempt: Attempt): string | undefined {
   // It would be made anew on the old peer as often as it is ended, and never find its volume on another.
   const pinned = users.find((pod) => mayRun(pod) && namesItsNode(pod) && controllerOf(pod.metadata) !== undefined)
   if (pinned !== undefined)
-    return `the template of its Pod ${pinned.metadata.name} names a peer. Take nodeName out of it, or scale it to zero.`
-  if (noPlace !== '') return `no peer can take it and its Pods: ${noPlace}`
+    return `the template of its Pod ${pinned.metadata.name} names a node. Take nodeName out of it, or scale it to zero.`
+  if (noPlace !== '') return `no node can take it and its Pods: ${noPlace}`
   const target = node(place)
   return place !== '' && (target === undefined || isUnreachable(target))
     ? `${place}, which was to get it, is gone.`

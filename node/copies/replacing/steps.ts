@@ -60,7 +60,7 @@ export function failing({ progress, request, nowMs }: Attempt, reason: string): 
 export function creating(attempt: Attempt, copies: readonly Copy[]): ReplacingPlan {
   const { claim, volume, progress, nodes } = attempt
   const node = nodes.find(({ metadata }) => metadata.name === progress.place)
-  if (node === undefined) return failing(attempt, `there is no peer ${progress.place}.`)
+  if (node === undefined) return failing(attempt, `there is no node ${progress.place}.`)
   // The class may be another by now, or gone.
   const like = {
     metadata: { name: volume.spec?.storageClassName },

@@ -67,9 +67,9 @@ function Ring({ view }: { readonly view: PeersView }): JSX.Element {
     return [h('line', { x1: a.x, y1: a.y, x2: b.x, y2: b.y, class: look }, path === undefined ? undefined : h('title', null, `${path.words}, ${path.roundTrip}`))]
   }))
   const dot = peers.length > 40 ? 6 : peers.length > 12 ? 12 : 22
-  return h('svg', { class: 'ring', viewBox: '-250 -165 500 345', role: 'img', 'aria-label': `${peers.length} peers, leader ${view.leader === '' ? 'unknown' : view.leader}, ${broken.size} broken links` },
+  return h('svg', { class: 'ring', viewBox: '-250 -165 500 345', role: 'img', 'aria-label': `${peers.length} nodes, leader ${view.leader === '' ? 'unknown' : view.leader}, ${broken.size} broken links` },
     lines,
-    places.map(({ peer, x, y }) => h('g', { class: `peer ${toneOf(peer)} ${peer.role}`, transform: `translate(${x.toFixed(1)} ${y.toFixed(1)})` },
+    places.map(({ peer, x, y }) => h('g', { class: `node ${toneOf(peer)} ${peer.role}`, transform: `translate(${x.toFixed(1)} ${y.toFixed(1)})` },
       h('title', null, `${peer.name}: ${peer.role}, ${peer.state}`),
       peer.role === 'leader' ? h('circle', { r: dot + 7, class: 'halo' }) : undefined,
       h('circle', { r: dot, class: 'dot' }),
@@ -88,8 +88,8 @@ function Paths({ paths }: { readonly paths: NonNullable<PeersView['paths']> }): 
 
 export function Peers(): JSX.Element {
   const { view, trouble } = usePeers()
-  if (view === undefined) return card('Peers', empty(trouble === '' ? 'Asking the peers …' : trouble))
-  return h('section', { class: 'card peers', 'aria-label': 'Peers' },
+  if (view === undefined) return card('Peers', empty(trouble === '' ? 'Asking the nodes …' : trouble))
+  return h('section', { class: 'card nodes', 'aria-label': 'Peers' },
     h('h2', null, 'Peers', h('small', null, `term ${view.term} · revision ${view.revision}${view.incarnation > 1 ? ` · incarnation ${view.incarnation}` : ''}`)),
     trouble === '' ? undefined : h('p', { class: 'trouble', role: 'alert' }, `Not live: ${trouble}`),
     hasMajority(view) ? undefined : h('p', { class: 'trouble', role: 'alert' }, 'Most of those who vote are not heard. Until they are back, nothing can be changed; what runs goes on, but for Pods that need a lease, which stop.'),

@@ -157,7 +157,7 @@ class Sender implements ImageSender {
       this.#hasWarnedOfCopies = true
       const why = warnings[0] ?? 'there is no other full peer alive'
       this.#deps.warn(
-        `only ${holders.join()} has the image of ${name} (${why}); the second copy is made as soon as a peer can take it`,
+        `only ${holders.join()} has the image of ${name} (${why}); the second copy is made as soon as a node can take it`,
       )
     }
     return {

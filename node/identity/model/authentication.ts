@@ -151,7 +151,7 @@ function readIssuer(problems: Problems, issuer: JsonObject, path: string, world:
       invalidValue(
         `${path}.egressSelectorType`,
         egress,
-        'Shoal has no egress selectors: each peer asks the provider itself',
+        'Shoal has no egress selectors: each node asks the provider itself',
       ),
     )
   return { url, discoveryUrl, ca, audiences: stringsIn(issuer, 'audiences') }

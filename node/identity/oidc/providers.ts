@@ -124,7 +124,7 @@ export class Providers {
 
   async #verdict({ authenticator, keys }: Provider, token: string, claims: JsonObject): Promise<TokenVerdict> {
     const { clock } = this.#deps
-    const away = { refusal: "this peer cannot fetch the keys of the token's provider" }
+    const away = { refusal: "this node cannot fetch the keys of the token's provider" }
     let known = await keys.current()
     if (known === undefined) return away
     const digest = createHash('sha256').update(token).digest('base64')

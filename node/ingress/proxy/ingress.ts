@@ -274,7 +274,7 @@ export class Ingress {
     const classes = informers.of(ingressClasses).cache.list()
     const own = informers.of(ingresses).cache.list().filter((ingress) => isOwnIngress(ingress, classes))
     const { http, https } = this.#ports
-    const what = `The peer ${this.#self} does not serve it (${reason}). Stop what else uses its ports ${http} and ${https}.`
+    const what = `The node ${this.#self} does not serve it (${reason}). Stop what else uses its ports ${http} and ${https}.`
     for (const ingress of own.slice(0, ingressesTold)) events.event(referenceTo(ingresses, ingress), 'Warning', 'PeerNotServing', what)
     for (const gateway of this.#ownGateways().slice(0, ingressesTold)) events.event(referenceTo(gateways, gateway), 'Warning', 'PeerNotServing', what)
   }
@@ -287,7 +287,7 @@ export class Ingress {
     logger.error('a port of a Gateway cannot be opened', { port, reason })
     const own = this.#ownGateways().filter(({ spec }) => spec.listeners.some((listener) => listener.port === port))
     for (const gateway of own.slice(0, ingressesTold)) {
-      events.event(referenceTo(gateways, gateway), 'Warning', 'PeerNotServing', `The peer ${this.#self} does not serve its port ${port} (${reason}). Stop what else uses it, or choose another port.`)
+      events.event(referenceTo(gateways, gateway), 'Warning', 'PeerNotServing', `The node ${this.#self} does not serve its port ${port} (${reason}). Stop what else uses it, or choose another port.`)
     }
   }
 

@@ -172,7 +172,7 @@ export class NodeAgent {
         ...this.#seen.version,
         ready: status.runtimeReady,
         networkReady: status.networkReady && hasNetwork,
-        message: hasNetwork ? status.message : 'the Pod network of this peer is not set up yet',
+        message: hasNetwork ? status.message : 'the Pod network of this node is not set up yet',
       },
     }
   }

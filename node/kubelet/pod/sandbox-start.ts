@@ -35,7 +35,7 @@ export async function startSandbox(
 ): Promise<'made' | 'failed' | 'heldBack'> {
   const isInHostNetwork = specOf(pod).hostNetwork === true
   if (!isInHostNetwork && !deps.networkReady()) {
-    const message = 'network is not ready: the Pod network of this peer is not set up yet'
+    const message = 'network is not ready: the Pod network of this node is not set up yet'
     const isNew = attempts.postponed(
       sandboxStep,
       { reason: 'ContainerCreating', message },

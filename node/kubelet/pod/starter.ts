@@ -332,7 +332,7 @@ export class Starter {
     } else if (result.pulled) {
       this.#event(pod, container, 'Normal', 'Pulled', `Successfully pulled image "${name}" in ${Math.round(this.#deps.clock.bootMs() - startedMs)}ms. Image size: ${result.image.sizeBytes} bytes.`)
     } else if (result.fromPeer !== undefined) {
-      this.#event(pod, container, 'Normal', 'Pulled', `Container image "${name}" was taken from another peer: ${result.fromPeer}`)
+      this.#event(pod, container, 'Normal', 'Pulled', `Container image "${name}" was taken from another node: ${result.fromPeer}`)
     } else this.#event(pod, container, 'Normal', 'Pulled', `Container image "${name}" already present on machine`)
     return result
   }

@@ -51,13 +51,13 @@ export interface GuardDeps {
 }
 
 /** Why a container is not there: reason and cause as the API shows them. */
-const noLease: Waiting = { reason: 'NoLease', message: 'the Pod must be unique, and its peer has no lease: it does not hear the leader of a majority' }
-const unclaimed: Waiting = { reason: 'NoLease', message: 'the Pod must be unique, and its claim by this peer is not agreed yet' }
+const noLease: Waiting = { reason: 'NoLease', message: 'the Pod must be unique, and its node has no lease: it cannot reach a quorum' }
+const unclaimed: Waiting = { reason: 'NoLease', message: 'the Pod must be unique, and its claim by this node is not agreed yet' }
 const predecessorRuns: Waiting = {
   reason: 'ContainerCreating',
   message: 'a deleted Pod that may use the same volume is still being stopped',
 }
-const otherRuns = (peer: string): Waiting => ({ reason: 'NoLease', message: `the Pod must be unique, and the lease of peer ${peer}, which ran it under this Node's name, is not over` })
+const otherRuns = (peer: string): Waiting => ({ reason: 'NoLease', message: `the Pod must be unique, and the lease of node ${peer}, which ran it under this Node's name, is not over` })
 
 export class UniqueGuard {
   readonly #deps: GuardDeps

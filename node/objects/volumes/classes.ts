@@ -42,7 +42,7 @@ export const isOwnVolume = (volume: PersistentVolume): boolean => volume.metadat
 export function ownRefusal(claim: Pick<PersistentVolumeClaim, 'spec'>): string | undefined {
   const { accessModes = [], volumeMode, selector, dataSource, dataSourceRef } = claim.spec ?? {}
   const wide = accessModes.find((mode) => mode === 'ReadWriteMany' || mode === 'ReadOnlyMany')
-  if (wide !== undefined) return `a volume of ${ownProvisioner} lies on one peer and cannot be ${wide}: ask for ReadWriteOnce`
+  if (wide !== undefined) return `a volume of ${ownProvisioner} lies on one node and cannot be ${wide}: ask for ReadWriteOnce`
   if (volumeMode === 'Block') return `a volume of ${ownProvisioner} is a folder and not a block device: ask for volumeMode Filesystem`
   if (selector !== undefined) return `${ownProvisioner} cannot make a volume that a selector chooses: remove spec.selector`
   const source = dataSource ?? dataSourceRef

@@ -62,7 +62,7 @@ export class JoinDoor {
     }
     this.#told++
     const afterMs = Math.min(Math.max(this.#lastTookMs, joinAgainMs), joinAgainMostMs)
-    stream.send(joinFrames([encodeJson({ kind: 'refusal', code: 'busy', detail: 'other machines are joining through this peer; try again in a moment', afterMs })]))
+    stream.send(joinFrames([encodeJson({ kind: 'refusal', code: 'busy', detail: 'other machines are joining through this node; try again in a moment', afterMs })]))
     // It has read that long before, or never will.
     const end = this.#clock.after(joinAgainMs, () => stream.abort(new Error('it is not your turn')))
     stream.addEventListener('close', () => {

@@ -27,7 +27,7 @@ export async function askAround(
   for (let round = 0; ; round++) {
     const answer = await askEach(node, pass, applicant, options, clock).catch((error: unknown) => {
       // Somebody was there before. While hundreds knock, even its kernel may take no more connections.
-      if (round > 0 && joinUnreachable.is(error)) return new NotNow('no peer answers any more', joinAgainMs, error)
+      if (round > 0 && joinUnreachable.is(error)) return new NotNow('no node answers any more', joinAgainMs, error)
       throw error
     })
     if (!(answer instanceof NotNow)) return answer

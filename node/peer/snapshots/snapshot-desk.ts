@@ -56,10 +56,10 @@ export class SnapshotDesk {
     const kept = held === undefined ? undefined : this.#served.get(held)
     // Of this snapshot the asker has a part already: it is worth more than a newer one.
     if (kept !== undefined && kept.keeps === keeps && kept.source.mark.index >= atLeast) return this.#offer(to, kept)
-    if (this.#store.appliedIndex() < atLeast) return { kind: 'failed', why: 'this peer is behind' }
+    if (this.#store.appliedIndex() < atLeast) return { kind: 'failed', why: 'this node is behind' }
     const asking = [...this.#opening, ...[...this.#served.values()].flatMap(({ askers }) => [...askers])]
     const others = asking.filter((asker) => asker !== to)
-    if (new Set(others).size >= snapshotServed) return { kind: 'failed', why: 'this peer already sends its state to others' }
+    if (new Set(others).size >= snapshotServed) return { kind: 'failed', why: 'this node already sends its state to others' }
     this.#opening.add(to)
     const source = await this.#store.snapshot(keeps).finally(() => this.#opening.delete(to))
     const same = this.#served.get(source.name)

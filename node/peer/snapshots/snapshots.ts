@@ -140,7 +140,7 @@ export class Snapshots {
   async #reply(to: PeerId, request: { readonly [field: string]: unknown }): Promise<Uint8Array> {
     const { atLeast, held, chunk, name, incarnation } = request
     if (typeof atLeast === 'number') {
-      if (incarnation !== this.#deps.incarnation) return Buffer.from(JSON.stringify({ refused: 'this peer is at another incarnation' }))
+      if (incarnation !== this.#deps.incarnation) return Buffer.from(JSON.stringify({ refused: 'this node is at another incarnation' }))
       const answer = await this.#deps.ask({ what: 'snapshotOpen', to, atLeast, held: typeof held === 'string' ? held : undefined })
       if (answer.kind !== 'snapshot') return Buffer.from(JSON.stringify({ refused: answer.kind === 'failed' ? answer.why : '' }))
       const mark = Buffer.from(encodeSnapshotMark(answer.mark)).toString('base64')

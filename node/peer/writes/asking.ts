@@ -50,4 +50,4 @@ export class Asking {
   }
 }
 
-const stopping: Reply = { why: 'this peer is stopping' }
+const stopping: Reply = { why: 'this node is stopping' }

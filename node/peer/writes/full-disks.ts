@@ -137,7 +137,7 @@ export class FullDisks {
   refusal(writes: readonly Write[]): string | undefined {
     if (this.#known.size === 0) return undefined
     const blocking = this.blocking()
-    if (blocking !== undefined) return `${blocking}: nothing is written through this peer until there is room`
+    if (blocking !== undefined) return `${blocking}: nothing is written through this node until there is room`
     const hindering = this.hindering()
     if (
       hindering === undefined ||
@@ -166,7 +166,7 @@ export class FullDisks {
       const disk = this.of(peer)
       return disk === undefined
         ? []
-        : [diskWords(records.find((record) => record.peer === peer)?.name ?? 'this peer', disk)]
+        : [diskWords(records.find((record) => record.peer === peer)?.name ?? 'this node', disk)]
     })
     return words.toSorted().join('; ')
   }

@@ -46,7 +46,7 @@ export function scanLog(calls: FileCalls, directory: string, expected: boolean):
   const stopped = scanner.scan(numbers)
   const found = judge(numbers, scanner.end, stopped, newest?.mark, names.includes(syncMarkName))
   const gone = expected && numbers.length === 0
-  const problem = found ?? (gone ? { kind: 'lost' as const, found: `${directory} is empty, and this peer had a log` } : undefined)
+  const problem = found ?? (gone ? { kind: 'lost' as const, found: `${directory} is empty, and this node had a log` } : undefined)
   const fresh = numbers.length === 0 && problem === undefined
   const hole: LogProblem | undefined = scanner.replay.hole ? { kind: 'hole', found: `entries after ${scanner.replay.mark.index} are missing` } : undefined
   return { ...scanner.result(), turn: newest?.turn ?? 0, endsClean: stopped === undefined, fresh, problem: problem ?? hole }

@@ -169,7 +169,7 @@ describe('e2e / disks of three peers', function () {
     ok(await write(other, 'while-it-is-full'))
     const refused = await cluster.kubectlOn(victim, ['create', 'configmap', 'refused', '--request-timeout=8s'])
     equal(refused.status, 1)
-    match(refused.stderr, /the disk under \/var\/lib\/shoal on peer-\d is full, and its reserve is used up: nothing is written through this peer/)
+    match(refused.stderr, /the disk under \/var\/lib\/shoal on peer-\d is full, and its reserve is used up: nothing is written through this node/)
     match(cluster.log(victim), /the disk is full: nothing can be agreed through this peer until there is room/)
     equal((await cluster.kubectlOn(victim, ['get', '--raw', '/metrics'])).stdout.match(/^shoal_peer_disk_full (\d)$/m)?.[1], '1')
     ok((await cluster.local.status(other)).leader !== victim)

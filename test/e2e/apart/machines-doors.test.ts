@@ -162,7 +162,7 @@ describe("e2e / machines' doors", function () {
     await kubectl('peer-2', ['apply', '-f', '-'], pod('only', 'peer-2', 'reg.example/only/here:1'))
     await kubectl('peer-2', ['wait', '--for=condition=Ready', 'pod/only', '--timeout=60s'])
     report('Pod ready with an image of another peer', startMs)
-    match(await kubectl('peer-2', ['events', '--for', 'pod/only']), /was taken from another peer/)
+    match(await kubectl('peer-2', ['events', '--for', 'pod/only']), /was taken from another node/)
   })
 
   it('a machine that has left may have nothing, and what it has open ends', async () => {

@@ -55,7 +55,7 @@ describe('e2e / installed by npm', function () {
     equal(existsSync(join(folder, 'package/lib/node_modules/shoal/test')), false)
     const home = freshHome()
     try {
-      match(await must(command, 'up', '--home', home), /3 peers are Ready/)
+      match(await must(command, 'up', '--home', home), /3 nodes are Ready/)
       match(await must(command, 'demo', '--home', home), /rejoined by itself and serves/)
     } finally {
       await must(command, 'down', '--purge', '--home', home)

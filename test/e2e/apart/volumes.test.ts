@@ -68,7 +68,7 @@ describe('e2e / volumes', function () {
       return answer.status === 0 && answer.stdout !== '' ? answer.stdout : undefined
     }, 30_000)
     report('killed until its Pod says so', killedMs)
-    match(waits, new RegExp(`on the peer ${victim}, which is gone.*shoal volume abandon default/data-counter-1.*shoal.dev/on-peer-loss=recreate`))
+    match(waits, new RegExp(`on the node ${victim}, which is gone.*shoal volume abandon default/data-counter-1.*shoal.dev/on-peer-loss=recreate`))
     // Another controller than that of the event writes this. Without it the Pod would count as back before it had been away.
     await kubectl('wait', '--for=condition=Ready=false', 'pod/counter-1', '--timeout=10s')
     await cluster.local.startMachine(victim)

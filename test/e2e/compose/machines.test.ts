@@ -59,7 +59,7 @@ describe('e2e / compose / real machines', function () {
   it('init on one and join on the other make a cluster', async () => {
     await machines.type('office-1', 'shoal init')
     const invitation = (await machines.type('office-1', 'shoal token create')).trim()
-    match(await machines.type('office-2', `shoal join ${invitation}`), /is a peer of the cluster/)
+    match(await machines.type('office-2', `shoal join ${invitation}`), /is a node of the cluster/)
     kubectl = await machines.kubectl('office-1')
     await kubectl.ok(['wait', '--for=condition=Ready', 'node/office-1', 'node/office-2', '--timeout=60s'])
   })

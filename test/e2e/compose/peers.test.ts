@@ -115,7 +115,7 @@ describe('e2e / compose / peers', function () {
     await cluster.startAlone(6)
     await eventually('its daemon waits to be told', async () => /does not belong to a cluster yet/.test((await cluster.inside(6, 'shoal', 'status')).stderr), 30_000)
     const startMs = performance.now()
-    match(await cluster.shoal(6, 'join', (await cluster.shoal(1, 'token', 'create')).trim()), /is a peer of the cluster/)
+    match(await cluster.shoal(6, 'join', (await cluster.shoal(1, 'token', 'create')).trim()), /is a node of the cluster/)
     await cluster.ready(2, ['peer-1', 'peer-2', 'peer-3', 'peer-6'])
     await cluster.serves([6], port)
     report('from the invitation to the page through the fourth', startMs)

@@ -200,7 +200,7 @@ describe('e2e / unattended / volumes that move and come back', function () {
       await shoal('volume', 'move', 'default/plain', '--to', 'peer-3')
     const [plain, kept] = [await running('plain'), await running('kept')]
     deepEqual([plain.spec?.nodeName, kept.spec?.nodeName], ['peer-3', 'peer-3'])
-    ok((await shoalOn('peer-3', 'leave')).includes('this peer has left the cluster'))
+    ok((await shoalOn('peer-3', 'leave')).includes('this node has left the cluster'))
     await movedFrom('plain', plain)
     await movedFrom('kept', kept)
   })

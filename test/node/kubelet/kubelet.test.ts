@@ -34,7 +34,7 @@ describe('kubelet', () => {
   it('waits for the Pod network, and says so', async () => {
     bench.networkReady = false
     await bench.create('web')
-    const waiting = 'network is not ready: the Pod network of this peer is not set up yet'
+    const waiting = 'network is not ready: the Pod network of this node is not set up yet'
     await bench.until('a status that tells why', 'web', (pod) => pod?.status?.phase === 'Pending' && pod.status.containerStatuses?.[0]?.state?.waiting?.message === waiting)
     equal(bench.runtime.sandboxes.size, 0)
     await eventually('the event', async () => (await bench.events()).includes(`NetworkNotReady ${waiting}`))

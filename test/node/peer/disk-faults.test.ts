@@ -61,7 +61,7 @@ describe('peer / disk faults', function () {
       await eventually('it is heard', () => mayVote(name) !== undefined, 20_000)
       assert.equal(mayVote(name), false, name)
     }
-    assert.ok(errors.some((error) => error.includes('damaged at')) && errors.some((error) => error.includes('is empty, and this peer had a log')), errors.join('\n'))
+    assert.ok(errors.some((error) => error.includes('damaged at')) && errors.some((error) => error.includes('is empty, and this node had a log')), errors.join('\n'))
     await eventually('equal states', () => cluster.hasEqualStates(), 40_000)
     // Its numbers were lost too: a repeated one would be answered with an old result and never be applied.
     for (let at = 0; at < 20; at++) await write(wiped, `after-${at}`)

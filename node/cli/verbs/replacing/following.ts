@@ -23,7 +23,7 @@ import { volumeNotReplaced, volumesStay } from './errors.ts'
 
 /** Of the verbs that give a claim another volume. */
 export const toFlag = [
-  '--to <peer>',
+  '--to <node>',
   'the destination node (default: one that fits the Pods, preferably one with a copy)',
 ] as const
 
@@ -124,7 +124,7 @@ export async function awaitCopies(
       // Until then it also names the copy that the move itself has used.
       if (isToBeFilled(volume)) return false
       if (newestCopy(volume) !== undefined) return true
-      say([`${key}: waiting for its first copy on another peer`])
+      say([`${key}: waiting for its first copy on another node`])
       return false
     }, briefly)
     if (!hasCopy) say([`${key} has moved, but has no copy yet. See: shoal volume list`])

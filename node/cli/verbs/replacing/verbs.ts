@@ -173,7 +173,7 @@ const volumeDiscardVerb = defineVerb({
     await askDaemon(context, flags, controlRoutes.discardVolume.request({ body: { volume } }))
     context.out(
       found?.peerState === 'removed'
-        ? `${volume} is deleted. Its folder stays on the disk of ${found.peer}, which is no peer any more.`
+        ? `${volume} is deleted. Its folder stays on the disk of ${found.peer}, which is no longer in the cluster.`
         : `${volume} is deleted.`,
     )
     return 0

@@ -55,7 +55,7 @@ async function nodesOfCluster(
 async function leave(context: CliContext, dataDirectory: string): Promise<void> {
   try {
     await leaveCluster(context, { dataDir: dataDirectory })
-    context.out('this peer has left the cluster')
+    context.out('this node has left the cluster')
   } catch (error) {
     throw error instanceof ShoalError ? cannotLeave.make({ reason: `${error.message}. ${error.remedy}` }, error) : error
   }

@@ -80,7 +80,7 @@ function reasonAgainst(
   if (sites.size > 0 && port.protocol === 'tcp' && (port.published === 80 || port.published === 443)) {
     return port.target === site?.port
       ? ''
-      : `is left out: the peers answer for the hosts of the project on port ${port.published}`
+      : `is left out: the nodes answer for the hosts of the project on port ${port.published}`
   }
   if (port.hostIp === undefined) return undefined
   const remedy = '`kubectl port-forward` reaches it'

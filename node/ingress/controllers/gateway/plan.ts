@@ -54,11 +54,11 @@ function addressesOf(
       addresses: [],
       missing: {
         reason: 'AddressNotUsable',
-        message: `${away.value} is not the address of a peer that is Ready. Leave spec.addresses out.`,
+        message: `${away.value} is not the address of a node that is Ready. Leave spec.addresses out.`,
       },
     }
   if (all.length === 0)
-    return { addresses: [], missing: { reason: 'AddressNotAssigned', message: 'No peer is Ready.' } }
+    return { addresses: [], missing: { reason: 'AddressNotAssigned', message: 'No node is Ready.' } }
   return {
     addresses:
       wanted.length === 0

@@ -162,7 +162,7 @@ function unacceptableIn(listener: Listener, nodePorts: PortRange): Fault | undef
   if (isNodePort || portsOfPeers.has(socketOf(listener))) {
     return {
       reason: 'PortUnavailable',
-      message: `The peers use port ${port} themselves, or keep it for node ports. Choose another one.`,
+      message: `The nodes use port ${port} themselves, or keep it for node ports. Choose another one.`,
     }
   }
   const usual = usualPorts.get(socketOf(listener))

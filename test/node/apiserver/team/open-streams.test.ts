@@ -35,6 +35,6 @@ describe('apiserver / team / open streams', () => {
     await pass(cutOffMostMs - standingCheckMs)
     deepEqual(ended, [])
     await pass(2 * standingCheckMs)
-    deepEqual([ended, clock.pending], [['this peer reaches no quorum'], 0])
+    deepEqual([ended, clock.pending], [['this node reaches no quorum'], 0])
   })
 })

@@ -32,7 +32,7 @@ describe('apiserver / unstored resources', () => {
     const table = await api.kubectl.ok(['get', 'cs'])
     match(table, /^controller-manager +Healthy +ok/m)
     match(table, /^etcd-0 +Healthy +ok/m)
-    match(table, /^scheduler +Unhealthy +no peer does this work/m)
+    match(table, /^scheduler +Unhealthy +no node does this work/m)
     const status = async (method: string, name: string): Promise<number> =>
       (await api.http(method, `/api/v1/componentstatuses/${name}`)).status
     deepEqual(

@@ -51,7 +51,7 @@ describe('cli / team / providers', () => {
   it('one command lets the people of a provider in, and one ends that', async () => {
     const token = await provider.token()
     equal((await bench.whoIs(token))['status'], 401)
-    match(await setUp(), /in effect on all peers[^]*shoal +1\n[^]*\/dashboard\/callback/)
+    match(await setUp(), /in effect on all nodes[^]*shoal +1\n[^]*\/dashboard\/callback/)
     deepEqual(await bench.whoIs(token), {
       username: 'oidc:ann@example.org',
       groups: ['oidc:shop', 'system:authenticated'],

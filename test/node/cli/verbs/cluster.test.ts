@@ -89,7 +89,7 @@ describe('cli / verbs / cluster', () => {
     await command.serve({
       'POST /leave': () => Promise.resolve(void asked.push('leave')), 'DELETE /peers/*': ({ argument, query }) => Promise.resolve(void asked.push(`remove ${argument} ${query.get('force')}`)),
     })
-    deepEqual((await command.ask('leave')).out, ['this peer has left the cluster'])
+    deepEqual((await command.ask('leave')).out, ['this node has left the cluster'])
     deepEqual((await command.ask('peer', 'remove', 'a/b')).out, ['a/b is removed', 'If someone else could read its disk, rotate the keys: shoal keys rotate'])
     match((await command.ask('peer', 'remove', 'b', '--force')).err.join(), /If b is only cut off, its Pods may still be writing/)
     deepEqual(asked, ['leave', 'remove a/b null', 'remove b true'])

@@ -43,7 +43,7 @@ describe('cli / verbs / image', () => {
     const err: string[] = []
     equal(await runCli(['image', 'load', archive, '--data-dir', command.directory], { ...command.context, err: (line) => void err.push(line), isWatched: true }), 0)
     equal(bytes, 2_500_000)
-    match(err.at(-1) ?? '', /^ +\d+\.\d s {2}3 MB sent; all peers load the image$/)
+    match(err.at(-1) ?? '', /^ +\d+\.\d s {2}3 MB sent; all nodes load the image$/)
   })
 
   it('says in a sentence that an archive is cut off, whether a person watches or not', async () => {

@@ -85,7 +85,7 @@ describe('cli / verbs / undo and diff', () => {
       '  changed Secret shop/door',
       '      type: "a" -> (nothing)',
       '      data.open: (secret)',
-      'peer-1 was away from 2026-01-02 00:00:00 to 2026-01-03 00:00:00: other peers know what was changed then.',
+      'peer-1 was away from 2026-01-02 00:00:00 to 2026-01-03 00:00:00: other nodes know what was changed then.',
     ])
     deepEqual(asked, [{ what: 'secret/door', namespace: 'shop', all: false }])
   })

@@ -39,7 +39,7 @@ describe('cli / verbs / volume', () => {
     const { status, out } = await command.ask('volume', 'abandon', 'default/data-db-1', '--yes')
     equal(status, 0)
     deepEqual(out, [
-      'default/data-db-1: 64Mi of class local-path, made 3d ago, on the peer peer-2 (gone); used by db-1.',
+      'default/data-db-1: 64Mi of class local-path, made 3d ago, on the node peer-2 (gone); used by db-1.',
       'If you abandon it, its Pods lose all of its data. The claim is recreated empty on another node.',
       'If peer-2 returns, the folder of pvc-c1 is deleted there.',
       'default/data-db-1 is recreated, and gets an empty volume where its Pod runs.',

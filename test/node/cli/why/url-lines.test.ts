@@ -201,7 +201,7 @@ describe('cli / why / sites', function () {
     await says('route/deaf', /has no such listener/)
     await says(
       'route/shut',
-      /^It is reached through the Gateway api\n {2}Gateway api:\n {4}Its listener one on port 6443: The peers use port 6443/,
+      /^It is reached through the Gateway api\n {2}Gateway api:\n {4}Its listener one on port 6443: The nodes use port 6443/,
     )
     await visited(`http://sick.gate.test:${ports.plain}/`, /It leads to the HTTPRoute sick\n[^]*Readiness probe failed/)
   })

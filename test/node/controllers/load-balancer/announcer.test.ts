@@ -40,7 +40,7 @@ describe('controllers / load balancer / announcer', () => {
     equal(said(), `${second}/${address}`)
     await endpoints(first)
     equal(said(), `${first}/${address}`)
-    deepEqual(plane.api.all<Event>('/api/v1/events').filter((event) => event.reason === 'AddressAnnounced').map((event) => event.message), [`The peer ${second} answers for ${address}.`, `The peer ${first} answers for ${address}.`])
+    deepEqual(plane.api.all<Event>('/api/v1/events').filter((event) => event.reason === 'AddressAnnounced').map((event) => event.message), [`The node ${second} answers for ${address}.`, `The node ${first} answers for ${address}.`])
   })
 
   it("leaves another implementation's Service alone", async () => {

@@ -132,7 +132,7 @@ describe('controllers / persistent volume', () => {
     const old = claim('data-db-0')
     plane.membership.set(home, 'dead')
     await rounds(1)
-    assert.match(told('WaitingForPeer').join('\n'), new RegExp(`lies on the peer ${home}, which is gone.*shoal volume abandon default/data-db-0`))
+    assert.match(told('WaitingForPeer').join('\n'), new RegExp(`lies on the node ${home}, which is gone.*shoal volume abandon default/data-db-0`))
     // The Pod is fenced and forgotten; its successor can go nowhere.
     plane.api.remove('/api/v1/namespaces/default/pods/db-0')
     await rounds(3)
@@ -212,6 +212,6 @@ describe('controllers / persistent volume', () => {
     assert.match(why, /0\/3 nodes are available: 3 node\(s\) didn't find available persistent volumes to bind\. preemption/)
     const failed = told('ProvisioningFailed').join('\n')
     assert.match(failed, /storageclass.storage.k8s.io "absent" not found/)
-    assert.match(failed, /failed to provision volume with StorageClass "local-path": a volume of shoal.dev\/local-path lies on one peer and cannot be ReadWriteMany: ask for ReadWriteOnce/)
+    assert.match(failed, /failed to provision volume with StorageClass "local-path": a volume of shoal.dev\/local-path lies on one node and cannot be ReadWriteMany: ask for ReadWriteOnce/)
   })
 })

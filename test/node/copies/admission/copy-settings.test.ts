@@ -126,7 +126,7 @@ describe('copies / admission', () => {
     for (const name of ['shoal.dev/copy-every', 'shoal.dev/come-back-after']) {
       const withDuration = (text: string): Promise<Written> => claim({ 'shoal.dev/copies': '1', [name]: text })
       api.featureLevel = durationsLevel - 1
-      match((await withDuration('1h30m')).message, /must be written as 90m until all peers are upgraded/)
+      match((await withDuration('1h30m')).message, /must be written as 90m until all nodes are upgraded/)
       equal((await withDuration('90m')).code, 201)
       api.featureLevel = durationsLevel
       equal((await withDuration('1h30m')).code, 201)
@@ -137,7 +137,7 @@ describe('copies / admission', () => {
     api.featureLevel = 7
     const { message } = await claim({ 'shoal.dev/copies': '1' })
     api.featureLevel = 8
-    match(message, /only when all peers run a Shoal that can make them/)
+    match(message, /only when all nodes run a Shoal that can make them/)
   })
 
   it('lets only those name a hook who may run commands in Pods', async () => {

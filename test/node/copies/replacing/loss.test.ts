@@ -33,7 +33,7 @@ describe('copies / loss', () => {
   it('a Pod that waits is told for which peer, and both ways out', () => {
     const gone = [makeNode('n1', { gone: true })]
     const message = waitingMessage(makeUser('data'), [volume], gone) ?? ''
-    match(message, /on the peer n1, which is gone/)
+    match(message, /on the node n1, which is gone/)
     match(message, /shoal volume abandon default\/data\./)
     match(message, /kubectl annotate storageclass local-path shoal\.dev\/on-peer-loss=recreate$/)
     equal(waitingMessage(makeUser('data'), [volume], [makeNode('n1')]), undefined)

@@ -48,7 +48,7 @@ describe('copies / replacing / move', () => {
     await world.ask('current')
     assert.match(
       (await world.settled())?.message ?? '',
-      /The volume stays on a: no peer can take it .*had the volume already/,
+      /The volume stays on a: no node can take it .*had the volume already/,
     )
     world.plane.addNode('b')
     world.full.add('b')
@@ -183,7 +183,7 @@ describe('copies / replacing / move', () => {
     await world.ask('current')
     assert.match(
       (await world.settled())?.message ?? '',
-      /The volume stays on a: the template of its Pod db-0 names a peer/,
+      /The volume stays on a: the template of its Pod db-0 names a node/,
     )
     assert.equal(world.starts.length, 1)
   })

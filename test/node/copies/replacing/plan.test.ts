@@ -73,7 +73,7 @@ describe('copies / replacing / plan', () => {
     const pinned = podWith({ managedFields, ownerReferences })
     const whyNotMovable = (): string => 'it may still write'
     decides({
-      'a move ends if its peer is gone': [{ nodes: nodesWithout('a') }, /^failed: .*stays on a: that peer is gone/],
+      'a move ends if its peer is gone': [{ nodes: nodesWithout('a') }, /^failed: .*stays on a: that node is gone/],
       'a recovery does not need that peer': [{ claim: recovery, nodes: nodesWithout('a'), whyNotMovable }, /^create/],
       'a volume that is being filled is not moved': [{ volume: unfilled }, /^failed: .*still being filled/],
       'such a volume can be recovered': [{ claim: recovery, volume: unfilled }, /^create/],
@@ -92,7 +92,7 @@ describe('copies / replacing / plan', () => {
         /^failed: .*may still write/,
       ],
       'a move ends with its drain': [{ claim: drain.claim }, /^failed: .*drain has ended/],
-      'a template that names a peer prevents a move': [{ users: [pinned] }, /^failed: .*names a peer/],
+      'a template that names a node prevents a move': [{ users: [pinned] }, /^failed: .*names a node/],
       'other Pods do not': [
         {
           users: [podWith({ managedFields }), podWith({ ownerReferences }), { ...pinned, status: { phase: 'Failed' } }],

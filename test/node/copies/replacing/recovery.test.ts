@@ -80,7 +80,7 @@ describe('copies / replacing / recovery', () => {
     await world.ask('newest')
     assert.match(
       (await world.settled())?.message ?? '',
-      /no peer can take it and its Pods: .*node affinity.*were guests/,
+      /no node can take it and its Pods: .*node affinity.*were guests/,
     )
     await world.ask('newest', { peer: 'c' })
     await world.settled()
@@ -176,7 +176,7 @@ describe('copies / replacing / recovery', () => {
     for (const name of ['a', 'e']) world.kill(name)
     await world.steps(5, 300_000)
     assert.equal(world.progress(), undefined)
-    assert.match(world.told('WaitingForPeer').join(), /does not come back by itself: many peers went at once/)
+    assert.match(world.told('WaitingForPeer').join(), /does not come back by itself: many nodes went at once/)
     world.revive('e')
     await world.until('it has come back', () => world.runsOn() === 'b', 5000)
   })

@@ -96,7 +96,7 @@ describe('ingress / proxy', () => {
     const { port } = taken.address() as AddressInfo
     api.remove('/api/v1/namespaces/default/secrets/pair')
     await begin('a', port)
-    match(told[0] ?? '', new RegExp(`^a Warning PeerNotServing Ingress web The peer a does not serve it \\(.*EADDRINUSE.*\\)\\. Stop what else uses its ports ${port} and 0\\.$`))
+    match(told[0] ?? '', new RegExp(`^a Warning PeerNotServing Ingress web The node a does not serve it \\(.*EADDRINUSE.*\\)\\. Stop what else uses its ports ${port} and 0\\.$`))
     taken.close()
   })
 

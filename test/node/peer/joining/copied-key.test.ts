@@ -49,7 +49,7 @@ describe('peer / joining / a copied key', function () {
     cpSync(cluster.directory('cat').path, cluster.directory('empty').path, { recursive: true })
     rmSync(cluster.directory('empty').log, { recursive: true })
     await cluster.start('cat')
-    await eventually('it has a majority', () => cluster.get('cat').peer.agreed.quorum())
+    await eventually('it has a quorum', () => cluster.get('cat').peer.agreed.quorum())
   })
   after(() => cluster.end())
 
@@ -104,7 +104,7 @@ describe('peer / joining / a copied key', function () {
   it('once the first is gone, the other one is let in', async () => {
     await cluster.kill('cat')
     const { peer } = await cluster.start('copy')
-    await eventually('it has a majority', () => peer.agreed.quorum(), 20_000)
+    await eventually('it has a quorum', () => peer.agreed.quorum(), 20_000)
     assert.equal((await peer.agreed.commit(put('by-copy'), 10_000)).kind, 'applied')
   })
 })

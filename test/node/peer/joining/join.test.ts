@@ -219,7 +219,7 @@ describe('peer / join, many at once', function () {
       else ending.abort()
     }
     await assert.rejects(joinCluster(cluster.directory('gnu'), text, { ...optionsOf('gnu', waited), waits, signal: ending.signal }, clock), noAgreement.is)
-    assert.equal(waited[1], 'no peer answers any more')
+    assert.equal(waited[1], 'no node answers any more')
   })
 
   it('twenty through one member - all become members', async () => {

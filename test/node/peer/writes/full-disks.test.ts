@@ -113,7 +113,7 @@ describe('peer / writes / full disks', () => {
       equal(
         agreement.disks
           .refusal([{ kind: 'delete', key: pod }])
-          ?.endsWith('nothing is written through this peer until there is room'),
+          ?.endsWith('nothing is written through this node until there is room'),
         true,
       )
     })

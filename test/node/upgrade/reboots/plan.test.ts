@@ -45,7 +45,7 @@ describe('upgrade / reboots / plan', () => {
   it('a voter waits while the others would be no majority; one that votes alone does not, nor does a guest', () => {
     const off = machine('c', undefined, { state: 'gone' })
     const { turn, notes } = plan(none, [machine('a', asks), machine('b'), off])
-    deepEqual([turn, notes['a']], [undefined, 'it waits to reboot: the other voters would be no majority without c'])
+    deepEqual([turn, notes['a']], [undefined, 'it waits to reboot: the other voters would have no quorum without c'])
     equal(plan(none, [machine('a', asks)]).turn?.peer, 'a')
     equal(plan(none, [machine('a'), machine('b'), off, machine('guest', asks, { votes: false })]).turn?.peer, 'guest')
     equal(plan(inTurn('draining'), [machine('a', asks), machine('b'), off]).turn, undefined)

@@ -29,7 +29,7 @@ describe('cli / leave', () => {
 
   it('says once what it waits for, and leaves after that', async () => {
     await serve(() => (asked.length < 4 ? waiting(600_000) : {}))
-    match((await command.ask('leave')).out.join('\n'), /^.*waiting for a Pod\nthis peer has left the cluster$/)
+    match((await command.ask('leave')).out.join('\n'), /^.*waiting for a Pod\nthis node has left the cluster$/)
     deepEqual(asked, ['check', 'proceed', 'proceed', 'proceed', 'leave'])
   })
 
