@@ -1,9 +1,9 @@
 // Makes a function of a checked expression. Each part becomes a closure, which counts what it costs while it runs, in
 // the reference's units. Where types are not known before, the first overload that fits the values is taken.
 import type { Checked } from './check.ts'
-import { costOf } from './costs.ts'
+import { costOf, costOfResult } from './costs.ts'
 import type { Overload } from './functions.ts'
-import { callCostMost, copiedItemsMost } from './limits.ts'
+import { callCostMost } from './limits.ts'
 import { found } from './standard.ts'
 import type { Call, Constant, Expression, Fold, ListLiteral, MapLiteral, Select, StructLiteral } from './syntax.ts'
 import type { Type } from './types.ts'
@@ -21,6 +21,7 @@ import {
   nothing,
 } from './values.ts'
 import type { Value } from './values.ts'
+import { countItems, metered, stepsPerCost } from './work.ts'
 
 export type Variables = (name: string) => Value | undefined
 
@@ -28,8 +29,8 @@ export type Variables = (name: string) => Value | undefined
 class Run {
   readonly variables: Variables
   readonly costMost: number
-  cost = 0
-  #copiedItems = 0
+  #paid = 0
+  #steps = 0
   /** What loops and bindings name, the innermost last. */
   readonly locals: (() => Value)[] = []
 
@@ -38,15 +39,23 @@ class Run {
     this.costMost = costMost
   }
 
-  pay(cost: number): void {
-    this.cost += cost
-    if (this.cost > this.costMost) throw new CostExceeded('operation cancelled: actual cost limit exceeded')
+  /** The reference's cost, unless the work was far more than that accounts for. */
+  get cost(): number {
+    return Math.max(this.#paid, Math.floor(this.#steps / stepsPerCost))
   }
 
-  countCopied(items: number): void {
-    this.#copiedItems += items
-    if (this.#copiedItems > copiedItemsMost)
-      throw new CostExceeded(`operation cancelled: concatenated lists have more than ${copiedItemsMost} items`)
+  pay(cost: number): void {
+    this.#paid += cost
+    this.#checkLimit()
+  }
+
+  count(steps: number): void {
+    this.#steps += steps
+    this.#checkLimit()
+  }
+
+  #checkLimit(): void {
+    if (this.cost > this.costMost) throw new CostExceeded('operation cancelled: actual cost limit exceeded')
   }
 }
 
@@ -71,7 +80,11 @@ export function compile(expression: Expression, checked: Checked, typeNames: Rea
   return (variables, costMost = callCostMost, spent = () => undefined) => {
     const run = new Run(variables, costMost)
     try {
-      return { value: step(run), cost: run.cost }
+      const value = metered(
+        (steps) => run.count(steps),
+        () => step(run),
+      )
+      return { value, cost: run.cost }
     } finally {
       spent(run.cost)
     }
@@ -102,7 +115,10 @@ class Compiler {
     switch (expression.kind) {
       case 'literal': {
         const value = constantValue(expression.value)
-        return () => value
+        return () => {
+          countItems(1)
+          return value
+        }
       }
       case 'identifier':
         return this.#named(expression.name)
@@ -257,9 +273,10 @@ class Compiler {
         return found(values[0] ?? null, values[1] ?? null)
       }
       const overload = choose(overloads, values)
+      // Paid first, so that a call beyond the limit never starts, and one that fails is not free.
+      run.pay(costOf(overload.cost, values))
       const result = overload.call(...values)
-      run.pay(costOf(overload.cost, values, result))
-      if (call.name === '_+_' && isList(result)) run.countCopied(result.length)
+      run.pay(costOfResult(overload.cost, result))
       return result
     }
   }
@@ -285,6 +302,7 @@ class Compiler {
         state.locals.push(() => held())
         try {
           for (const [first, second] of stepsThrough(over, names.length)) {
+            countItems(1)
             state.locals.push(() => first)
             if (names.length === 2) state.locals.push(() => second)
             try {

@@ -3,6 +3,7 @@
 import type { Cost } from './functions.ts'
 import { CelMap, Opaque, isList, keyOf, sizeOf } from './values.ts'
 import type { Value } from './values.ts'
+import { countItems } from './work.ts'
 
 export const perCharacter = 0.1
 export const perPatternCharacter = 0.25
@@ -19,10 +20,12 @@ export const selectorCost = (length: number): number =>
 
 const walk = (size: number): number => Math.ceil(size * perCharacter)
 
-export function costOf(cost: Cost, args: readonly Value[], result: Value): number {
+/** The part of a call's cost that is known before it runs. */
+export function costOf(cost: Cost, args: readonly Value[]): number {
   const [first = 0, second = 0] = args.map(sizeOf)
   switch (cost) {
     case 'one':
+    case 'result':
       return 1
     case 'walk':
     case 'prefix':
@@ -44,13 +47,11 @@ export function costOf(cost: Cost, args: readonly Value[], result: Value): numbe
     case 'contains':
       return second
     case 'joined':
-      return walk(sizeOf(result) * 2)
+      return 0
     case 'product':
       return 1 + first * second
     case 'productTwice':
       return 1 + 2 * first * second
-    case 'result':
-      return 1 + sizeOf(result)
     case 'check':
       return checkCost
     case 'selector':
@@ -62,7 +63,14 @@ export function costOf(cost: Cost, args: readonly Value[], result: Value): numbe
   }
 }
 
+/** The rest of it. */
+export function costOfResult(cost: Cost, result: Value): number {
+  if (cost === 'joined') return walk(sizeOf(result) * 2)
+  return cost === 'result' ? sizeOf(result) : 0
+}
+
 function traversal(value: Value): number {
+  countItems(1)
   if (typeof value === 'string') return Math.floor(sizeOf(value) * perCharacter)
   if (isList(value)) return value.reduce<number>((sum, item) => sum + traversal(item), 0)
   if (!(value instanceof CelMap)) return 1

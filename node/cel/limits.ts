@@ -21,8 +21,6 @@ export const problemsMost = 100
 export const quotedLineMost = 16_384
 /** Cost of one evaluation, in the reference's units: an access costs 1. */
 export const callCostMost = 1_000_000
-/** Items that `+` copies in one evaluation; then it is cancelled. Its cost is 1, but it can double a list each time. */
-export const copiedItemsMost = 4_000_000
 /** All that one binding of a policy asks of one request. */
 export const policyCostMost = 10_000_000
 /** All conditions under which a webhook or a policy is asked. */

@@ -3,7 +3,8 @@ import { global, method } from './functions.ts'
 import type { Overload } from './functions.ts'
 import { lookUp } from './standard.ts'
 import { CelError, CelMap, Duration, Optional, Timestamp, Uint, isList, nothing } from './values.ts'
-import type { Value } from './values.ts'
+import type { List, Value } from './values.ts'
+import { countItems } from './work.ts'
 
 /** Whether a value is the one that its type has without anything being said. */
 function isZero(value: Value): boolean {
@@ -25,16 +26,17 @@ const found = (container: Value | undefined, key: Value): Optional => {
   return value === undefined ? nothing : new Optional(value)
 }
 
+function unwrap(list: List): List {
+  countItems(list.length)
+  return list.flatMap((item) => (item instanceof Optional && item.value !== undefined ? [item.value] : []))
+}
+
 export const optionalFunctions: readonly Overload[] = [
   global('optional.of', ['T'], 'optional(T)', (value) => new Optional(value)),
   global('optional.none', [], 'optional(T)', () => nothing),
   global('optional.ofNonZeroValue', ['T'], 'optional(T)', (value) => (isZero(value) ? nothing : new Optional(value))),
-  global('optional.unwrap', ['list(optional(T))'], 'list(T)', (list) =>
-    list.flatMap((item) => (item instanceof Optional && item.value !== undefined ? [item.value] : [])),
-  ),
-  method('unwrapOpt', ['list(optional(T))'], 'list(T)', (list) =>
-    list.flatMap((item) => (item instanceof Optional && item.value !== undefined ? [item.value] : [])),
-  ),
+  global('optional.unwrap', ['list(optional(T))'], 'list(T)', unwrap),
+  method('unwrapOpt', ['list(optional(T))'], 'list(T)', unwrap),
   method('hasValue', ['optional(T)'], 'bool', ({ value }) => value !== undefined),
   method('value', ['optional(T)'], 'T', held),
   method('or', ['optional(T)', 'optional(T)'], 'optional(T)', (first, second) =>

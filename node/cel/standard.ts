@@ -1,7 +1,7 @@
 // The functions and operators of the language itself, but for those that look at their arguments in an order of their
 // own (compile.ts).
 // Source: the CEL language definition, "List of Standard Definitions".
-import { RE2JS } from 're2js'
+import { type Matcher, RE2JS } from 're2js'
 import { global, method } from './functions.ts'
 import type { Overload } from './functions.ts'
 import { showDuration, showTimestamp, timeFunctions } from './times.ts'
@@ -21,6 +21,7 @@ import {
   typeOfValue,
 } from './values.ts'
 import type { List, Value } from './values.ts'
+import { countItems, countSteps } from './work.ts'
 
 /** Patterns are kept, since rules ask the same ones again. */
 const patternsMost = 1_000
@@ -41,7 +42,16 @@ export function patternOf(text: string): RE2JS {
   return pattern
 }
 
-export const matches = (text: string, pattern: string): boolean => patternOf(pattern).matcher(text).find()
+/** Counts the work by the compiled size too, since a repetition such as `{1000}` is short to write. */
+export function matcherOf(text: string, pattern: string): Matcher {
+  countItems(pattern.length)
+  const compiled = patternOf(pattern)
+  const instructions = compiled.programSize()
+  countSteps(instructions + text.length * (pattern.length + instructions / 10))
+  return compiled.matcher(text)
+}
+
+export const matches = (text: string, pattern: string): boolean => matcherOf(text, pattern).find()
 
 const inInt = (value: bigint): bigint => {
   if (value !== BigInt.asIntN(64, value)) throw new CelError('integer overflow')
@@ -64,6 +74,7 @@ const whole = (value: number, type: 'int' | 'uint'): bigint => {
 function readWhole(text: string, type: 'int' | 'uint'): bigint {
   if (!(type === 'int' ? /^[+-]?\d+$/ : /^\d+$/).test(text))
     throw new CelError(`strconv.Parse${type === 'int' ? 'Int' : 'Uint'}: parsing "${text}": invalid syntax`)
+  countItems(text.length)
   return BigInt(text.replace(/^\+/, ''))
 }
 
@@ -182,7 +193,11 @@ export function lookUp(operand: Value, key: Value): Value | undefined {
   throw noOverload()
 }
 
-export const showKey = (key: Value): string => (key instanceof Uint ? String(key.value) : String(key))
+/** A list is no key, and its text could be huge. */
+export function showKey(key: Value): string {
+  if (key instanceof Uint) return String(key.value)
+  return typeof key === 'object' && key !== null ? typeOfValue(key).name : String(key)
+}
 
 /** What stands at an index or a key. Throws if nothing does. */
 export function found(operand: Value, key: Value): Value {
@@ -193,6 +208,8 @@ export function found(operand: Value, key: Value): Value {
 }
 
 const join = (a: List, b: List): List => {
+  // Each item takes memory too.
+  countItems(2 * (a.length + b.length))
   const rules = keyed.get(a)
   return rules === undefined ? [...a, ...b] : rules.join(b)
 }

@@ -18,6 +18,7 @@ import {
   typeOf,
   uintType,
 } from './types.ts'
+import { countItems, countSearch, countSteps } from './work.ts'
 
 export type Value =
   | null
@@ -138,6 +139,7 @@ export class MapValue extends CelMap {
 
   /** Adds an entry while the map is made. */
   insert(key: Value, value: Value): this {
+    countItems(1)
     const known = keyOf(key)
     if (known === undefined || typeof key === 'number') throw new CelError('unsupported key type')
     if (this.#entries.has(known)) throw new CelError(`insert failed: key ${String(known)} already exists`)
@@ -219,12 +221,14 @@ function compareNumbers(a: Numeric, b: Numeric): number | undefined {
 }
 
 function compareBytes(a: Uint8Array, b: Uint8Array): number {
+  countSteps(Math.min(a.length, b.length))
   const at = a.findIndex((byte, index) => byte !== b[index])
   return at === -1 || at >= b.length ? Math.sign(a.length - b.length) : Math.sign((a[at] ?? 0) - (b[at] ?? 0))
 }
 
 /** By code points, which the units of JavaScript's strings are not. */
 function compareStrings(a: string, b: string): number {
+  countSteps(Math.min(a.length, b.length))
   if (a === b) return 0
   let at = 0
   while (at < a.length && a[at] === b[at]) at++
@@ -235,6 +239,7 @@ function compareStrings(a: string, b: string): number {
 
 /** The order of two values: undefined if one of them is no number. Throws where there is none. */
 export function compare(a: Value, b: Value): number | undefined {
+  countItems(1)
   if (isNumeric(a) && isNumeric(b)) return compareNumbers(a, b)
   if (typeof a === 'string' && typeof b === 'string') return compareStrings(a, b)
   if (typeof a === 'boolean' && typeof b === 'boolean') return Number(a) - Number(b)
@@ -246,6 +251,8 @@ export function compare(a: Value, b: Value): number | undefined {
 
 /** Values of different types are different, but for numbers. */
 export function isEqualValue(a: Value, b: Value): boolean {
+  countItems(1)
+  if (typeof a === 'string' && typeof b === 'string' && a.length === b.length) countSearch(a, b)
   if (a === b) return true
   if (a === null || b === null) return false
   if (isNumeric(a)) return isNumeric(b) && compareNumbers(a, b) === 0
@@ -284,6 +291,7 @@ function isSameMap(a: CelMap, b: CelMap): boolean {
 
 /** Characters are code points. */
 export function lengthOf(text: string): number {
+  countSteps(text.length)
   let length = text.length
   for (let at = 0; at < text.length; at++) {
     const unit = text.charCodeAt(at)

@@ -7,6 +7,8 @@ import { kubernetesFunctions } from '../../node/cel/library/kubernetes.ts'
 import { treeDepthMost } from '../../node/cel/limits.ts'
 import { dynType } from '../../node/cel/types.ts'
 import { CelError, fits, type Value } from '../../node/cel/values.ts'
+import { celValue } from '../../node/resources/custom/rule-values.ts'
+import { readSchema } from '../../node/resources/custom/schema.ts'
 import {
   awkwardText,
   choice,
@@ -172,8 +174,30 @@ describe('parsers / CEL', () => {
     throws(() => valueOf(`x${`.map(n, ${'['.repeat(200)}n${']'.repeat(200)})`.repeat(50)}`), /too complex/)
   })
 
-  it('cancels an evaluation that doubles a list at each step', () => {
-    throws(() => valueOf(`[x]${'.map(n, n + n)'.repeat(22)}.size() == 1 || true`), /concatenated lists/)
+  const nested = (leaf: string): string => `[${leaf}]${'.map(n, dyn([n, n]))'.repeat(40)}`
+  const cheapButSlow = {
+    'doubles a list at each step': `[[x]]${'.map(n, n + n)'.repeat(22)}`,
+    'compares deeply shared lists': `${nested('1')} == ${nested('1')}`,
+    'flattens them': `${nested('[]')}.flatten(50)`,
+    'formats them': `'%s'.format(${nested('1')})`,
+    'removes duplicates from a long list': 'lists.range(40000).distinct()',
+    'compares long lists as sets': 'sets.contains(lists.range(20000), lists.range(20000))',
+    'squares a string by replacing': "x.replace('a', x)",
+    'squares a string by joining': "x.split('').join(x)",
+    'searches for a near match': "(x + x).lastIndexOf(x + 'b')",
+    'reads a long string in a loop': "lists.range(4000).all(n, x.charAt(n) == 'a')",
+    'fails in a loop': 'lists.range(4000).exists(n, bool(x))',
+    'matches a long pattern': "matches(x, x.substring(45000) + '.b')",
+  }
+  for (const [title, text] of Object.entries(cheapButSlow)) {
+    it(`cancels an evaluation that ${title}`, () =>
+      endsQuickly(() => throws(() => valueOf(`dyn(${text}) == 1 || true`, 'a'.repeat(50_000)), /cost limit exceeded/)))
+  }
+
+  it('compares large sets of a custom resource within the cost limit', () => {
+    const names = Array.from({ length: 10_000 }, (_, index) => `name-${index}`)
+    const set = celValue(names, readSchema({ type: 'array', 'x-kubernetes-list-type': 'set' }))
+    equal(valueOf('x[0] == x[1]', [set, names.toReversed()]), true)
   })
 
   it('reports thousands of mistakes in a short message', () => {

@@ -2,9 +2,21 @@
 // strings, "Format".
 import { showDouble } from '../standard.ts'
 import { showDuration, showTimestamp } from '../times.ts'
-import { CelError, CelMap, Duration, Optional, Timestamp, TypeValue, Uint, isList, typeOfValue } from '../values.ts'
+import {
+  CelError,
+  CelMap,
+  Duration,
+  Optional,
+  Timestamp,
+  TypeValue,
+  Uint,
+  isList,
+  sizeOf,
+  typeOfValue,
+} from '../values.ts'
 import type { List, Value } from '../values.ts'
 import { showType } from '../types.ts'
+import { countItems } from '../work.ts'
 
 export function formatText(pattern: string, values: List): string {
   let next = 0
@@ -50,6 +62,7 @@ const numeric = (value: Value): number | undefined => {
 }
 
 const hex = (value: Value): string | undefined => {
+  countItems(2 * sizeOf(value))
   const bytes = typeof value === 'string' ? new TextEncoder().encode(value) : value
   return bytes instanceof Uint8Array
     ? [...bytes].map((byte) => byte.toString(16).padStart(2, '0')).join('')
@@ -95,6 +108,7 @@ function fixed(value: number, places: number): string {
 
 /** Lists and maps hold values as they are written; texts within stand without quotes. */
 function textOf(value: Value): string {
+  countItems(1 + sizeOf(value))
   if (value === null) return 'null'
   if (typeof value === 'string') return value
   if (typeof value === 'boolean' || typeof value === 'bigint') return String(value)

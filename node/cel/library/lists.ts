@@ -2,9 +2,10 @@
 // Language in Kubernetes", lists and regular expressions; the CEL extension for sets.
 import { global, method } from '../functions.ts'
 import type { Overload } from '../functions.ts'
-import { patternOf } from '../standard.ts'
+import { matcherOf } from '../standard.ts'
 import { CelError, Duration, Uint, compare, isEqualValue, isList, noOverload } from '../values.ts'
 import type { List, Value } from '../values.ts'
+import { countItems } from '../work.ts'
 
 function extreme(list: List, name: 'min' | 'max'): Value {
   const [first, ...rest] = list
@@ -49,7 +50,7 @@ const sumOf = (list: List, type: string): Value =>
   )
 
 function findAll(text: string, pattern: string, most: number): readonly string[] {
-  const matcher = patternOf(pattern).matcher(text)
+  const matcher = matcherOf(text, pattern)
   const all: string[] = []
   while (all.length < most && matcher.find()) all.push(matcher.group() ?? '')
   return all
@@ -107,8 +108,11 @@ function slice(list: List, start: bigint, end: bigint): List {
   return list.slice(Number(start), Number(end))
 }
 
-const flatten = (list: List, depth: bigint): List =>
-  list.flatMap((item): List => (isList(item) ? (depth > 1n ? flatten(item, depth - 1n) : item) : [item]))
+function flatten(list: List, depth: bigint): List {
+  const flat = list.flatMap((item): List => (isList(item) ? (depth > 1n ? flatten(item, depth - 1n) : item) : [item]))
+  countItems(flat.length)
+  return flat
+}
 
 /** The longest list that `lists.range` makes: what a rule may pay for. */
 const rangeMost = 1_000_000n

@@ -2,10 +2,14 @@
 // Source: the CEL extension for strings (version 2, as Kubernetes 1.29 has it; `reverse` came later).
 import { method, global } from '../functions.ts'
 import type { Overload } from '../functions.ts'
-import { CelError, lengthOf } from '../values.ts'
+import { CelError, type List, lengthOf, noOverload } from '../values.ts'
 import { formatText } from './format-text.ts'
+import { countItems, countSearch } from '../work.ts'
 
-const charactersOf = (text: string): readonly string[] => [...text]
+function charactersOf(text: string): readonly string[] {
+  countItems(text.length)
+  return [...text]
+}
 
 function within(at: bigint, length: number): number {
   if (at < 0n || at > BigInt(length)) throw new CelError(`index out of range: ${at}`)
@@ -17,7 +21,25 @@ const unitsBefore = (text: string, at: number): number => charactersOf(text).sli
 const charactersBefore = (text: string, units: number): bigint =>
   units < 0 ? -1n : BigInt(lengthOf(text.slice(0, units)))
 
+function indexOf(text: string, part: string, from?: bigint): bigint {
+  countSearch(text, part)
+  return charactersBefore(text, text.indexOf(part, startOf(text, from)))
+}
+
+function lastIndexOf(text: string, part: string, from?: bigint): bigint {
+  countSearch(text, part)
+  return charactersBefore(text, text.lastIndexOf(part, startOf(text, from)))
+}
+
+const startOf = (text: string, from: bigint | undefined): number | undefined =>
+  from === undefined ? undefined : unitsBefore(text, within(from, lengthOf(text)))
+
 function replace(text: string, from: string, to: string, most: bigint): string {
+  countSearch(text, from)
+  const parts = text.split(from)
+  const found = from === '' ? parts.length + 1 : parts.length - 1
+  const replaced = most < 0n ? found : Math.min(Number(most), found)
+  countItems(replaced * to.length)
   if (most < 0n) return text.replaceAll(from, () => to)
   if (from === '')
     return (
@@ -25,12 +47,11 @@ function replace(text: string, from: string, to: string, most: bigint): string {
         .map((character, at) => (BigInt(at) < most ? to + character : character))
         .join('') + (BigInt(lengthOf(text)) < most ? to : '')
     )
-  const parts = text.split(from)
-  const replaced = Math.min(Number(most), parts.length - 1)
   return [...parts.slice(0, replaced).map((part) => part + to), parts.slice(replaced).join(from)].join('')
 }
 
 function split(text: string, separator: string, most: bigint): readonly string[] {
+  countSearch(text, separator)
   const parts = separator === '' ? charactersOf(text) : text.split(separator)
   if (most === 0n) return []
   return most < 0n || BigInt(parts.length) <= most
@@ -66,40 +87,24 @@ const quoted: { readonly [character: string]: string } = {
   '"': '\\"',
 }
 
-const texts = (list: readonly unknown[]): readonly string[] =>
-  list.map((item) => {
-    if (typeof item !== 'string') throw new CelError('no such overload')
+function join(list: List, separator: string): string {
+  const texts = list.map((item) => {
+    if (typeof item !== 'string') throw noOverload()
+    countItems(1 + item.length + separator.length)
     return item
   })
+  return texts.join(separator)
+}
 
 export const stringFunctions: readonly Overload[] = [
   method('charAt', ['string', 'int'], 'string', (text, at) => {
     const characters = charactersOf(text)
     return characters[within(at, characters.length)] ?? ''
   }),
-  method('indexOf', ['string', 'string'], 'int', (text, part) => charactersBefore(text, text.indexOf(part)), 'items'),
-  method(
-    'indexOf',
-    ['string', 'string', 'int'],
-    'int',
-    (text, part, from) => charactersBefore(text, text.indexOf(part, unitsBefore(text, within(from, lengthOf(text))))),
-    'items',
-  ),
-  method(
-    'lastIndexOf',
-    ['string', 'string'],
-    'int',
-    (text, part) => charactersBefore(text, text.lastIndexOf(part)),
-    'items',
-  ),
-  method(
-    'lastIndexOf',
-    ['string', 'string', 'int'],
-    'int',
-    (text, part, from) =>
-      charactersBefore(text, text.lastIndexOf(part, unitsBefore(text, within(from, lengthOf(text))))),
-    'items',
-  ),
+  method('indexOf', ['string', 'string'], 'int', indexOf, 'items'),
+  method('indexOf', ['string', 'string', 'int'], 'int', indexOf, 'items'),
+  method('lastIndexOf', ['string', 'string'], 'int', lastIndexOf, 'items'),
+  method('lastIndexOf', ['string', 'string', 'int'], 'int', lastIndexOf, 'items'),
   method(
     'lowerAscii',
     ['string'],
@@ -124,8 +129,8 @@ export const stringFunctions: readonly Overload[] = [
   method('replace', ['string', 'string', 'string', 'int'], 'string', replace, 'walkTwice'),
   method('split', ['string', 'string'], 'list(string)', (text, separator) => split(text, separator, -1n), 'walkTwice'),
   method('split', ['string', 'string', 'int'], 'list(string)', split, 'walkTwice'),
-  method('join', ['list(string)'], 'string', (list) => texts(list).join(''), 'joined'),
-  method('join', ['list(string)', 'string'], 'string', (list, separator) => texts(list).join(separator), 'joined'),
+  method('join', ['list(string)'], 'string', (list) => join(list, ''), 'joined'),
+  method('join', ['list(string)', 'string'], 'string', join, 'joined'),
   method('substring', ['string', 'int'], 'string', (text, start) => substring(text, start), 'walk'),
   method('substring', ['string', 'int', 'int'], 'string', substring, 'walk'),
   method('trim', ['string'], 'string', trim, 'walk'),

@@ -8,6 +8,7 @@ import { CelError, CelMap, isEqualValue, keyed } from '../../cel/values.ts'
 import type { Key, Keyed, List, Value } from '../../cel/values.ts'
 import { escapeName } from './rule-types.ts'
 import type { Schema } from './schema.ts'
+import { countItems, countSteps } from '../../cel/work.ts'
 
 /** Undoes escapeName. */
 const unescapeName = (name: string): string =>
@@ -23,6 +24,7 @@ class ObjectView extends CelMap {
   readonly #object: JsonObject
   readonly #schema: Schema | undefined
   readonly #known = new Map<string, Value>()
+  #present: readonly string[] | undefined
   /**
    * An object with fields, of which those that are null count as absent. Without a schema nobody knows whether names
    * are fields or keys.
@@ -37,12 +39,19 @@ class ObjectView extends CelMap {
   }
 
   get size(): number {
-    return Object.values(this.#object).filter((value) => value !== undefined && (value !== null || !this.#hasFields))
-      .length
+    return this.#names().length
+  }
+
+  #names(): readonly string[] {
+    this.#present ??= Object.entries(this.#object)
+      .filter(([, value]) => value !== undefined && (value !== null || !this.#hasFields))
+      .map(([name]) => name)
+    return this.#present
   }
 
   get(key: Key): Value | undefined {
     if (typeof key !== 'string') return undefined
+    countSteps(key.length)
     const value = this.#named(this.#hasFields ? unescapeName(key) : key)
     return value === undefined && this.#schema === undefined ? this.#named(unescapeName(key)) : value
   }
@@ -57,7 +66,7 @@ class ObjectView extends CelMap {
   }
 
   *entries(): Iterable<readonly [Value, Value]> {
-    for (const name of Object.keys(this.#object)) {
+    for (const name of this.#names()) {
       const value = this.#named(name)
       if (value !== undefined) yield [name, value]
     }
@@ -97,19 +106,32 @@ function listValue(items: readonly Json[], schema: Schema | undefined): List {
   return list
 }
 
-const has = (list: List, item: Value): boolean => list.some((other) => isEqualValue(other, item))
+/** Strings and integers are found at once, so that large sets stay within the cost limit. */
+function memberOf(list: List): (item: Value) => boolean {
+  countItems(list.length)
+  const same = new Set(list)
+  return (item) => {
+    if (typeof item === 'string') return same.has(item)
+    return (typeof item === 'bigint' && same.has(item)) || list.some((other) => isEqualValue(other, item))
+  }
+}
 
 /** Lists that are sets are equal in any order, and joined without doubles. */
 const asSet = (list: List): Keyed => ({
-  equals: (other) => other.length === list.length && list.every((item) => has(other, item)),
-  join: (other) => [...list, ...other.filter((item) => !has(list, item))],
+  equals: (other) => other.length === list.length && list.every(memberOf(other)),
+  join: (other) => {
+    const has = memberOf(list)
+    return [...list, ...other.filter((item) => !has(item))]
+  },
 })
 
 /** Lists that are maps have their items known by keys: a joined item takes the place of the one with the same keys. */
 function asMap(list: List, names: readonly string[]): Keyed {
   const keyOf = (item: Value): string => {
     if (!(item instanceof CelMap)) throw new CelError('no such overload')
-    return names.map((name) => String(item.get(escapeName(name)))).join('\0')
+    const key = names.map((name) => String(item.get(escapeName(name)))).join('\0')
+    countSteps(key.length)
+    return key
   }
   const byKey = (items: List): ReadonlyMap<string, Value> => new Map(items.map((item) => [keyOf(item), item]))
   return {
