@@ -34,4 +34,9 @@ describe('platform / memory / Node flags', () => {
     const printed = execFileSync(launcher, ['link'], { env: { ...process.env, NODE_OPTIONS }, encoding: 'utf8' })
     deepEqual(JSON.parse(printed), [[...daemonFlags, '--disable-warning=ExperimentalWarning'], NODE_OPTIONS])
   })
+
+  it("do not include a command's --env-file, which Node would read", () => {
+    const printed = execFileSync(launcher, ['deploy', '--env-file', 'missing.env', '--help'], { encoding: 'utf8' })
+    ok(printed.startsWith('Usage: shoal deploy'))
+  })
 })
