@@ -173,6 +173,6 @@ export class Edge {
   }
 
   #logFault(error: unknown): void {
-    this.#telemetry.logger.error(exceptionMessage, { error })
+    this.#telemetry.logger.error(exceptionMessage, { error, isException: true })
   }
 }

@@ -7,7 +7,7 @@ import { connect, type Socket } from 'node:net'
 import { retryWaitMs } from '../base/back-off.ts'
 import { type Clock, delay, every, type Timer } from '../base/clock.ts'
 import { messageOf } from '../base/errors.ts'
-import { exceptionMessage, reportException } from '../base/exceptions.ts'
+import { reportException } from '../base/exceptions.ts'
 import type { Logger } from '../base/logger.ts'
 import type { Counter, Metrics } from '../base/metrics.ts'
 import { type Program, programAt, startDetached } from '../platform/detached/program.ts'
@@ -259,7 +259,7 @@ export class EdgeSupervisor {
     if (traffic !== undefined) this.#deps.onTraffic?.(traffic)
     for (const [source, count] of answers) this.#answers.add({ source }, count)
     for (const { severity, message, fields } of log) {
-      if (message === exceptionMessage) reportException({ loop: 'edge process' }, fields['error'])
+      if (fields['isException'] === true) reportException({ loop: 'edge process' }, fields['error'])
       else this.#deps.logger[severity](message, fields)
     }
   }

@@ -127,31 +127,39 @@ export async function readRaw(body: Body, kind: string): Promise<RawBody> {
   }
 }
 
-function unrecognized(kind: string, why: string, shown: string): Error {
-  return badRequest(`the object provided is unrecognized (must be of type ${kind}): ${why} (${shown})`)
+/** A body that cannot be parsed. Some verbs report the parser's problem in other words. */
+export class UnreadableBody extends ApiError {
+  readonly format: 'json' | 'yaml' | 'protobuf'
+  readonly problem: string
+  /** The problem as the reference's decoder reports it. */
+  readonly decoderProblem: string
+
+  constructor(kind: string, format: UnreadableBody['format'], problem: string, shown: string) {
+    const why = format === 'json' ? `couldn't get version/kind; json parse error: ${problem}` : problem
+    super(badRequest(`the object provided is unrecognized (must be of type ${kind}): ${why} (${shown})`).status)
+    this.format = format
+    this.problem = problem
+    this.decoderProblem = why
+  }
 }
 
 function parseJson(bytes: Uint8Array, kind: string): RawBody {
   const text = new TextDecoder().decode(bytes)
   try {
     const value: Json = JSON.parse(text)
-    if (isDeeper(value, nestingMost)) throw new SyntaxError(tooDeep)
+    if (isDeeper(value, nestingMost)) throw new UnreadableBody(kind, 'json', 'exceeded max depth', shownJson(text))
     // Before anything else is done for each of them. A value takes two characters at least.
     if (text.length > 2 * maxObjectParts && excessOf(value, Number.MAX_SAFE_INTEGER, maxObjectParts) !== undefined) throw tooManyValues(maxObjectParts)
     return { value, duplicates: mayRepeatKeys(text, value) ? duplicateFields(text, mostProblems) : [], text, exact: false }
   } catch (error) {
     if (error instanceof ApiError) throw error
-    throw unrecognized(kind, `couldn't get version/kind; json parse error: ${goJsonError(text, error)}`, shownJson(text))
+    throw new UnreadableBody(kind, 'json', goJsonError(text, error), shownJson(text))
   }
 }
-
-/** Said by the reference's reader of JSON. */
-const tooDeep = 'exceeded max depth'
 
 /** JSON errors in Go's words, as far as clients meet them. */
 export function goJsonError(text: string, error: unknown): string {
   const message = error instanceof Error ? error.message : ''
-  if (message === tooDeep) return tooDeep
   if (text.trim() === '' || /end of JSON input|Unterminated|after property (name|value)|Expected property name/i.test(message) && incomplete(text)) return 'unexpected end of JSON input'
   const at = Number(/position (\d+)/.exec(message)?.[1] ?? '0')
   const character = text.charAt(at)
@@ -185,7 +193,7 @@ function parseYaml(bytes: Uint8Array, kind: string): RawBody {
     const second = error instanceof YAMLException && error.message.includes('single document') ? text.split('\n').findIndex((one, at) => at > 0 && /^---(\s|$)/.test(one)) : -1
     const reason = error instanceof YamlBomb ? 'yaml: document contains excessive aliasing'
       : second === -1 ? `yaml: line ${line + 1}: did not find expected node content` : `yaml: line ${second + 1}: a second document begins; send one object at a time`
-    throw unrecognized(kind, reason, hex(text.slice(0, 30)))
+    throw new UnreadableBody(kind, 'yaml', reason, hex(text.slice(0, 30)))
   }
 }
 
@@ -196,7 +204,7 @@ function yamlText(bytes: Uint8Array, kind: string): string {
     return withoutLastSeparator(new TextDecoder(encoding, { fatal: true }).decode(bytes))
   } catch {
     const line = Buffer.from(bytes).toString('latin1').split('\n').findIndex((one) => !isUtf8(Buffer.from(one, 'latin1')))
-    throw unrecognized(kind, `yaml: line ${line + 1}: invalid leading UTF-8 octet; save the file as UTF-8`, hex(bytes.subarray(0, 30)))
+    throw new UnreadableBody(kind, 'yaml', `yaml: line ${line + 1}: invalid leading UTF-8 octet; save the file as UTF-8`, hex(bytes.subarray(0, 30)))
   }
 }
 
@@ -270,7 +278,7 @@ function parseProtobuf(bytes: Uint8Array, kind: string): JsonObject {
   try {
     return decodeProtobuf(bytes)
   } catch (error) {
-    if (error instanceof ProtobufError) throw unrecognized(kind, error.message, hex(Buffer.from(bytes.subarray(0, 30))))
+    if (error instanceof ProtobufError) throw new UnreadableBody(kind, 'protobuf', error.message, hex(Buffer.from(bytes.subarray(0, 30))))
     throw error
   }
 }

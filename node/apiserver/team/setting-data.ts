@@ -4,7 +4,7 @@ import { stringIn } from '../../objects/access.ts'
 import { isObject } from '../../objects/encoding.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import type { Read } from '../../objects/team/settings.ts'
-import { readRaw } from '../bodies/body.ts'
+import { readRaw, UnreadableBody } from '../bodies/body.ts'
 
 /** It is read as the YAML of a request is: in the same dialect, and within the same limits. */
 async function parse(text: string): Promise<Read<JsonObject>> {
@@ -18,7 +18,7 @@ async function parse(text: string): Promise<Read<JsonObject>> {
   } catch (error) {
     if (!(error instanceof ApiError)) throw error
     // The API's words around it are about a request.
-    return { problems: [/(yaml: .*) \([^(]*\)$/s.exec(error.message)?.[1] ?? error.message] }
+    return { problems: [error instanceof UnreadableBody ? error.problem : error.message] }
   }
 }
 

@@ -13,7 +13,7 @@ import type { FieldError, ResourceDefinition } from '../../resources/types.ts'
 import type { StoredValue } from '../../store/types.ts'
 import { answersWithObject } from './deleted-kinds.ts'
 import { admit } from '../admission/registry.ts'
-import { readRaw } from '../bodies/body.ts'
+import { readRaw, UnreadableBody } from '../bodies/body.ts'
 import type { Answer, Call } from '../call.ts'
 import { type Attempt, isFinished, writeStored } from './changing.ts'
 import { allocationChanges, commitGuarded, fenceGuards, putObject, versionGuard } from './committing.ts'
@@ -178,8 +178,7 @@ async function deleteBody(call: Call): Promise<JsonObject> {
   try {
     value = (await readRaw(call.body, 'DeleteOptions')).value
   } catch (error) {
-    const why = error instanceof ApiError ? /couldn't get version\/kind; json parse error: [^(]*/.exec(error.message)?.[0].trim() : undefined
-    throw why === undefined ? error : internal(why)
+    throw error instanceof UnreadableBody && error.format === 'json' ? internal(error.decoderProblem) : error
   }
   if (!isObject(value)) return {}
   if (value['kind'] !== undefined && value['kind'] !== 'DeleteOptions') {

@@ -6,7 +6,7 @@ import { stringIn } from '../../objects/access.ts'
 import { isObject } from '../../objects/encoding.ts'
 import type { Json, JsonObject } from '../../objects/json.ts'
 import type { ResourceDefinition } from '../../resources/types.ts'
-import { decodeObjectBody, readRaw, yamlErrors } from '../bodies/body.ts'
+import { decodeObjectBody, readRaw, UnreadableBody, yamlErrors } from '../bodies/body.ts'
 import type { ManagedKind } from './field-managers.ts'
 import type { Answer, Call } from '../call.ts'
 import { changeObject } from './changing.ts'
@@ -63,8 +63,7 @@ export async function readPatch(call: Call): Promise<Patch> {
     const raw = await readRaw({ ...call.body, contentType: asYaml }, 'patch')
     return { type, value: raw.value, duplicates: raw.duplicates, yamlDuplicates: raw.yamlDuplicates ?? [] }
   } catch (error) {
-    const why = error instanceof Error ? /json parse error: (.*) \(/s.exec(error.message)?.[1] : undefined
-    throw why === undefined ? error : badRequest(`error decoding patch: ${why}`)
+    throw error instanceof UnreadableBody && error.format === 'json' ? badRequest(`error decoding patch: ${error.problem}`) : error
   }
 }
 
