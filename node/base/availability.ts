@@ -1,4 +1,5 @@
 // What `shoal doctor` reports about single points of failure, as the daemon sends it to the command.
+import type { RiskCode } from './findings/codes.ts'
 
 /** What a failure does to a host or a site, the worst first. */
 export const effects = ['stops', 'failsOver', 'changesStop'] as const
@@ -7,6 +8,8 @@ export type Effect = (typeof effects)[number]
 
 /** Why a failure has its effect. */
 export interface Reason {
+  /** Daemons up to 0.2.0 send none. */
+  readonly code?: RiskCode
   readonly text: string
   /** Absent where nothing needs to be done. */
   readonly remedy?: string

@@ -157,9 +157,21 @@ export const findingCodes = {
     'backup-incomplete': 'The newest backup lacks volumes or images.',
     'backup-trial-failed': 'The trial restore of a backup failed.',
   },
+  'Single points of failure': {
+    'risk-entry-point': 'Visitors would lose an entry point of the host.',
+    'risk-quorum': 'The quorum would be lost.',
+    'risk-fencing': 'A fenced Pod would stop, because its node would lose the quorum.',
+    'risk-replica': 'A Pod of the Service would be lost.',
+    'risk-placement': 'No other node could run the Pod.',
+    'risk-volume': 'The node that stores a volume would be lost.',
+    'risk-site': 'The site would lose its only node, or its Internet connection.',
+  },
 } as const
 
 type KeysOf<Section> = Section extends object ? keyof Section : never
 
 /** What kind of problem a finding is. */
 export type FindingCode = KeysOf<(typeof findingCodes)[keyof typeof findingCodes]>
+
+/** Why the loss of one node or connection would affect a host or a site. */
+export type RiskCode = keyof (typeof findingCodes)['Single points of failure']

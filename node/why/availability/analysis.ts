@@ -20,7 +20,13 @@ function entranceOutcomes(layout: Layout, failure: Failure): readonly Outcome[] 
   const { entrances, hasPublicMachine } = layout
   const isLost = ({ name }: Machine): boolean => failure.lost.has(name)
   if (entrances.every(isLost)) {
-    return [stops('visitors have no other way in', hasPublicMachine ? remedies.publicMachine : remedies.machine)]
+    return [
+      stops(
+        'risk-entry-point',
+        'visitors have no other way in',
+        hasPublicMachine ? remedies.publicMachine : remedies.machine,
+      ),
+    ]
   }
   const hasQuorum =
     layout.leavesMajority(failure) &&
@@ -28,7 +34,9 @@ function entranceOutcomes(layout: Layout, failure: Failure): readonly Outcome[] 
   // Of very many entrances DNS lists only some, and which ones is not known here.
   const losesAddress = entrances.length <= fewMachines && entrances.some(isLost)
   return [
-    ...(losesAddress ? [{ ...failsOver('visitors need another address'), remedy: remedies.addresses }] : []),
+    ...(losesAddress
+      ? [{ ...failsOver('risk-entry-point', 'visitors need another address'), remedy: remedies.addresses }]
+      : []),
     ...(hasQuorum ? [] : [changesStop(layout, failure)]),
   ]
 }
@@ -61,8 +69,14 @@ function siteOutcomes(machines: readonly Machine[], layout: Layout, failure: Fai
   const isLeft = ({ name }: Machine): boolean => !failure.lost.has(name)
   const hasQuorum = machines.some(({ name }) => layout.hasQuorum(name, failure))
   if (machines.some(isLeft)) return hasQuorum ? [] : [changesStop(layout, failure)]
-  if (failure.kind === 'machine') return [stops("it is the site's only node", remedies.otherSite)]
-  return [stops(`it serves only its own network, ${hasQuorum ? 'with' : 'without'} a quorum`, remedies.otherSite)]
+  if (failure.kind === 'machine') return [stops('risk-site', "it is the site's only node", remedies.otherSite)]
+  return [
+    stops(
+      'risk-site',
+      `it serves only its own network, ${hasQuorum ? 'with' : 'without'} a quorum`,
+      remedies.otherSite,
+    ),
+  ]
 }
 
 function siteExposure(site: string, machines: readonly Machine[], layout: Layout): Exposure {

@@ -1,18 +1,25 @@
 // What one failure does, and how many such outcomes become a short list of risks. Pure.
 import { type Effect, effects, type Exposure, type Reason, type Risk } from '../../base/availability.ts'
+import type { RiskCode } from '../../base/findings/codes.ts'
 import { listed } from '../words.ts'
 import type { Failure, Layout } from './layout.ts'
 
 /** One consequence of a failure. */
 export interface Outcome extends Reason {
+  readonly code: RiskCode
   readonly effect: Effect
 }
 
 /** Serving ends until the machine or the line is back. */
-export const stops = (text: string, remedy: string): Outcome => ({ effect: 'stops', text, remedy })
+export const stops = (code: RiskCode, text: string, remedy: string): Outcome => ({
+  effect: 'stops',
+  code,
+  text,
+  remedy,
+})
 
 /** Serving goes on elsewhere, and nobody has to act. */
-export const failsOver = (text: string): Outcome => ({ effect: 'failsOver', text })
+export const failsOver = (code: RiskCode, text: string): Outcome => ({ effect: 'failsOver', code, text })
 
 /** How the machines outside a failure could keep their quorum. */
 export function quorumRemedy(layout: Layout, failure: Failure): string {
@@ -30,6 +37,7 @@ export function quorumRemedy(layout: Layout, failure: Failure): string {
 /** The quorum is lost, and what runs goes on. */
 export const changesStop = (layout: Layout, failure: Failure): Outcome => ({
   effect: 'changesStop',
+  code: 'risk-quorum',
   text: 'the quorum is lost',
   remedy: quorumRemedy(layout, failure),
 })

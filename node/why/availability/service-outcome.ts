@@ -62,7 +62,7 @@ function boundClaims(pod: Pod, world: World): readonly BoundClaim[] {
 /** For a volume whose machine is lost. */
 function volumeOutcome({ claim, volume }: BoundClaim, { world, layout, failure: { lost } }: Scenario): Outcome {
   const name = `${claim.metadata.namespace}/${claim.metadata.name}`
-  const stays = (remedy: string): Outcome => stops(`the volume ${name} is there`, remedy)
+  const stays = (remedy: string): Outcome => stops('risk-volume', `the volume ${name} is there`, remedy)
   const storageClass = ifThere(world.get(kinds.storageClasses, '', classNameOf(claim)))
   const afterMs = isOwnVolume(volume) ? copySettingsOf(claim, storageClass)?.comeBackAfterMs : undefined
   const beginsEmpty = storageClass?.metadata.annotations?.[onPeerLossAnnotation] === 'recreate'
@@ -74,14 +74,17 @@ function volumeOutcome({ claim, volume }: BoundClaim, { world, layout, failure: 
   const isOnLoneServer = homeOf(volume) === layout.lonePublicMachine
   if (isOnLoneServer && !isOn(oneLineSetting, claim, storageClass)) return stays(remedies.oneLine)
   if (isUnfenced(volume)) return stays(remedies.byHand)
-  if (afterMs === undefined) return failsOver(`the volume ${name} starts empty elsewhere`)
+  if (afterMs === undefined) return failsOver('risk-volume', `the volume ${name} starts empty elsewhere`)
   const isInReach = (holder: string): boolean =>
     layout.machines.has(holder) ? !lost.has(holder) : placeSecretOf(holder) !== undefined
   const hasCopy = copiesOf(volume).some(({ holder, damage }) => damage === undefined && isInReach(holder))
   if (!hasCopy) return stays(remedies.copy)
   const isMassLoss = lost.size > 1 && lost.size * 3 > layout.machines.size
   if (isMassLoss) return stays(remedies.byHand)
-  return failsOver(`the volume ${name} comes back from a copy after ${shortDuration(afterMs)}, without later writes`)
+  return failsOver(
+    'risk-volume',
+    `the volume ${name} comes back from a copy after ${shortDuration(afterMs)}, without later writes`,
+  )
 }
 
 function isReplaced(pod: Pod): boolean {
@@ -102,16 +105,23 @@ function replacement(service: string, pod: Pod, scenario: Scenario): readonly Ou
   const local = claims.filter(({ volume }) => homeOf(volume) !== undefined)
   const ofVolumes = local.map((one) => volumeOutcome(one, scenario))
   if (ofVolumes.some(({ effect }) => effect === 'stops')) return ofVolumes
-  if (!isReplaced(pod)) return [stops(`${service} runs only there, and is not replaced`, remedies.replica)]
+  if (!isReplaced(pod))
+    return [stops('risk-replica', `${service} runs only there, and is not replaced`, remedies.replica)]
   const fits = (node: Node): boolean =>
     mayRunOn(pod, node) && claims.every((one) => local.includes(one) || reaches(one.volume, node))
   const candidates = () =>
     layout.machines.values().filter(({ name, node }) => !failure.lost.has(name) && node !== undefined && fits(node))
-  if (candidates().next().done) return [stops(`no other node can run ${service}`, remedies.placement)]
+  if (candidates().next().done) return [stops('risk-placement', `no other node can run ${service}`, remedies.placement)]
   if (!layout.leavesMajority(failure) || !candidates().some(({ name }) => layout.hasQuorum(name, failure))) {
-    return [stops(`${service} runs only there, and no quorum is left to replace it`, quorumRemedy(layout, failure))]
+    return [
+      stops(
+        'risk-quorum',
+        `${service} runs only there, and no quorum is left to replace it`,
+        quorumRemedy(layout, failure),
+      ),
+    ]
   }
-  return ofVolumes.length > 0 ? ofVolumes : [failsOver(`${service} starts elsewhere`)]
+  return ofVolumes.length > 0 ? ofVolumes : [failsOver('risk-replica', `${service} starts elsewhere`)]
 }
 
 /** Nothing if the failure leaves all Pods of the Service alone. Any one of its Pods is taken to be enough. */
@@ -121,9 +131,10 @@ export function serviceOutcomes({ namespace, name, pods }: Dependency, scenario:
   const isLost = (pod: Pod): boolean => failure.lost.has(machineOf(pod))
   const goesOn = (pod: Pod): boolean =>
     !isLost(pod) && (!needsLease(pod, claimFinder(pod, world)) || layout.hasQuorum(machineOf(pod), failure))
-  if (pods.some(goesOn)) return pods.some(isLost) ? [failsOver(`other replicas of ${service} serve`)] : []
+  if (pods.some(goesOn))
+    return pods.some(isLost) ? [failsOver('risk-replica', `other replicas of ${service} serve`)] : []
   if (!pods.every(isLost)) {
-    return [stops(`${service} needs a lease, and the quorum is lost`, quorumRemedy(layout, failure))]
+    return [stops('risk-fencing', `${service} needs a lease, and the quorum is lost`, quorumRemedy(layout, failure))]
   }
   const ofEach = pods.map((pod) => replacement(service, pod, scenario))
   return ofEach.find((outcomes) => outcomes.every(({ effect }) => effect !== 'stops')) ?? ofEach.flat()

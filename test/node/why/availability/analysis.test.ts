@@ -30,22 +30,34 @@ const calling = (value: string): readonly Stored[] => [
 type Row = readonly [title: string, members: readonly Member[], objects: readonly Stored[], is: string, says?: RegExp]
 
 const hostRows: readonly Row[] = [
-  ['one server', server, onServer, 'stops: server', /Add a public node/],
+  ['one server', server, onServer, 'stops: server', /risk-entry-point[^}]*Add a public node/],
   ['with one box', oneBox, onServer, 'stops: server'],
-  ['with two in one home', oneHome, onServer, 'stops: server; changesStop: home', /voters at three sites/],
+  [
+    'with two in one home',
+    oneHome,
+    onServer,
+    'stops: server; changesStop: home',
+    /risk-quorum[^}]*voters at three sites/,
+  ],
   ['with two homes', twoHomes, onServer, 'stops: server'],
   ['with a box and a witness', [...oneHome.slice(0, 2), machine('witness', 'flat')], onServer, 'stops: server'],
   ['three on a LAN', lan, [...web('a'), ...database('a')], 'stops: a; failsOver: b c', /come_back_after/],
-  ['the database at home', twoHomes, [...web('server'), ...database('a')], 'stops: a home server', /volume move/],
+  [
+    'the database at home',
+    twoHomes,
+    [...web('server'), ...database('a')],
+    'stops: a home server',
+    /risk-volume[^}]*volume move/,
+  ],
   ['the web service in the only home', oneHome, web('a'), 'stops: home server; failsOver: a', /no quorum is left/],
   ['the web service in one of two homes', twoHomes, web('a'), 'stops: server; failsOver: a home', /starts elsewhere/],
-  ['replicas', oneHome, web('server', 'a'), 'stops: server; failsOver: a home', /other replicas/],
+  ['replicas', oneHome, web('server', 'a'), 'stops: server; failsOver: a home', /risk-replica[^}]*other replicas/],
   [
     'a fenced database',
     oneHome,
     [...web('server'), ...database('server', { [fencingSetting]: 'true' })],
     'stops: home server',
-    /shop\/db needs a lease/,
+    /risk-fencing[^}]*shop\/db needs a lease/,
   ],
   [
     'a volume that comes back',
