@@ -24,7 +24,7 @@ describe('cli / verbs / cluster', () => {
   it('status of a removed peer says so first, and how to come back with its volumes', async () => {
     await command.serve({ 'GET /status': () => Promise.resolve({ ...status, removed: true }) })
     const { out } = await command.ask('status')
-    match(out.join('\n'), /^this peer was removed from the cluster[^]*`shoal leave` here, which keeps its volumes[^]*shoal join <invitation>/)
+    match(out.join('\n'), /^this node was removed from the cluster[^]*`shoal leave` here, which keeps its volumes[^]*shoal join <invitation>/)
   })
 
   it('status shows peers and works, and what rootless means', async () => {
