@@ -132,6 +132,20 @@ export const volumesTooEarly = defineError<{ level: number; needed: number }>({
   remedy: 'Upgrade all nodes with `shoal upgrade`, then try again.',
 })
 
+export const badExclusion = defineError<{ pattern: string }>({
+  code: 'SHOAL_BAD_EXCLUSION',
+  message: ({ pattern }) => `--exclude ${pattern}: expected NAMESPACE/CLAIM[/PATH], /HOST/PATH or a file name`,
+  remedy: 'The only wildcards are * and ?, which match within a name. Escape a bracket with a backslash.',
+  exitStatus: 2,
+})
+
+export const badReplacement = defineError<{ given: string }>({
+  code: 'SHOAL_BAD_NODE_REPLACEMENT',
+  message: ({ given }) => `--node ${given}: expected OLD=NEW, where only NEW is a node of this cluster`,
+  remedy: '`shoal status` lists the nodes. Remove a lost node with `shoal peer remove` first. Nothing was changed.',
+  exitStatus: 2,
+})
+
 export const scheduleChanged = defineError<Record<string, never>>({
   code: 'SHOAL_SCHEDULE_CHANGED',
   message: () => 'the schedule was changed while a backup waited for its volumes',

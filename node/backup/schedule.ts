@@ -34,6 +34,8 @@ export interface ScheduleRecord {
   /** How many volumes it has, if it was to have any, and which it lacks. */
   readonly volumes?: number | undefined
   readonly lacking?: string | undefined
+  /** Names the host folders that the schedule neither includes nor excludes. */
+  readonly uncovered?: string | undefined
   /** Why older ones were not removed after it. */
   readonly unthinned?: string | undefined
   /** Whether the credentials may read it. Shoal 0.1 did not record that. */

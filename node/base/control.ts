@@ -113,6 +113,8 @@ export interface BackupStatus {
   readonly sizeBytes?: number
   /** How many volumes it has the data of, if it was to have any. */
   readonly volumes?: number
+  /** Names the host folders that the schedule neither includes nor excludes. */
+  readonly uncovered?: string
   /** Why older backups were not removed after it. */
   readonly unthinned?: string
   /** When the newest attempt failed, or made a backup that lacks volumes. */
@@ -388,13 +390,24 @@ export interface FillingVolume {
   readonly failure?: string | undefined
 }
 
+/** A claim or host folder that a backup can include. */
+export interface BackupSource {
+  /** `namespace/name`, or an absolute path. */
+  readonly name: string
+  readonly node: string
+  readonly namespaces: readonly string[]
+  readonly sizeBytes?: number | undefined
+}
+
 /** A single backup with volumes that was made. */
 export interface SavedReport {
   readonly name: string
   readonly sizeBytes: number
   readonly objects: number
   readonly newest: string
-  readonly volumes: readonly { readonly claim: string; readonly at: string; readonly sizeBytes: number }[]
+  readonly volumes: readonly { readonly claim: string; readonly at: string; readonly sizeBytes: number; readonly isLive?: boolean | undefined }[]
+  /** Names the host folders that were neither included nor excluded. */
+  readonly uncovered?: string | undefined
   /** One phrase for each volume that it lacks. */
   readonly lacks: readonly string[]
   /** How many images it has, and one phrase for each that it lacks. Older versions save none, and say neither. */

@@ -1,5 +1,6 @@
 // What the control socket answers about backups.
 import { Readable } from 'node:stream'
+import { checkSelectionLevel, listSources } from '../backup/state/contents.ts'
 import { clientScheme, openPlace } from '../backup/places/place.ts'
 import { afterScheduling, checkEveryLevel, scheduleIn, scheduleSecret } from '../backup/schedule.ts'
 import { fillingVolumes } from '../backup/state/filling.ts'
@@ -11,6 +12,7 @@ import { checkVolumesLevel } from '../backup/state/saving.ts'
 import { readScheduleRecord, scheduleRecordWrite } from '../backup/state/scheduled.ts'
 import { saveSingle } from '../backup/state/single.ts'
 import { type Sealed, takeBackup, type TakingParts } from '../backup/state/taking.ts'
+import { selectionIn } from '../backup/volumes/selection.ts'
 import { passphraseHeader, placeHeader, type RestoreReport } from '../base/control.ts'
 import { ifNotFound } from '../client/errors.ts'
 import { secrets } from '../client/resource-types.ts'
@@ -42,6 +44,7 @@ async function restore(parts: Parts, { query, headers, stream, caller }: Request
     source,
     wantsNewest: query.newest,
     withoutVolumes: query['without-volumes'],
+    nodes: query.nodes?.split(','),
   })
 }
 
@@ -53,7 +56,13 @@ export function backupRoutes(parts: Parts): ControlRoutes {
       return Readable.from(content, { objectMode: false })
     },
     backupWithVolumes: async ({ body }) =>
-      saveSingle(parts, body.fields, sealedIn(body) ?? { passphrase: '', withKeys: false }),
+      saveSingle(
+        parts,
+        body.fields,
+        sealedIn(body) ?? { passphrase: '', withKeys: false },
+        selectionIn(body.selection),
+      ),
+    backupSources: ({ body }) => listSources(parts, selectionIn(body.selection)),
     connectFolder: async ({ query, stream }) => {
       const { connectFolder } = await import('../backup/places/client/client-place.ts')
       return connectFolder(query.address, stream)
@@ -63,6 +72,7 @@ export function backupRoutes(parts: Parts): ControlRoutes {
       const { to, every, withVolumes } = scheduleIn(fields)
       checkEveryLevel(every, agreedLevel(parts.store))
       if (withVolumes) checkVolumesLevel(parts.store)
+      checkSelectionLevel(parts.store, selectionIn(fields))
       await saveSecret(parts.client, scheduleSecret.name, fields)
       const record = afterScheduling(to, readScheduleRecord(parts.store))
       await parts.peer.agreed.commit({ conditions: [], writes: [scheduleRecordWrite(record)] }, restoreCommitMs)

@@ -19,6 +19,7 @@ import { lastCopiesAt } from '../copies/api.ts'
 import type { Journal } from '../store/journal/journal.ts'
 import type { StateStore } from '../store/types.ts'
 import { withAvailability } from './availability.ts'
+import type { SurveyFolder } from '../copies/api.ts'
 import { backupRoutes } from './backup-routes.ts'
 import type { ClusterAccess } from './cluster-access.ts'
 import { type ControlRoutes } from './control-server.ts'
@@ -73,6 +74,7 @@ export interface MemberParts {
   readonly handOverImages?: () => Promise<void>
   /** The images that no registry has. */
   readonly images?: OpenImages | undefined
+  readonly survey?: SurveyFolder
   /** What is wrong between Pods. */
   readonly examineNetwork?: ExamineNetwork
   readonly checker?: PodNetworkChecker

@@ -3,6 +3,7 @@
 // the names on the wire never change, and a field that is added to an answer is optional.
 import { peerRole } from '../../protocol/base/roles.ts'
 import {
+  type BackupSource,
   type ChangesView,
   type ClusterStatus,
   type DaemonState,
@@ -113,6 +114,7 @@ const restoreRoute = (target: '/restore' | '/restore/v2') =>
       'without-secrets': presenceFlag,
       'without-volumes': presenceFlag,
       newest: presenceFlag,
+      nodes: optionalText,
     },
     headers: { [passphraseHeader]: optional(encodedText), [placeHeader]: optional(encodedTextsByName) },
     needsOwner: ({ query }) => ifWithKeys(query),
@@ -302,10 +304,17 @@ export const controlRoutes = {
   backupWithVolumes: route('POST', '/backup/volumes', {
     access: 'administrator',
     scope: 'cluster',
-    body: { fields: textsByName, ...sealFields },
+    body: { fields: textsByName, ...sealFields, selection: optional(textsByName) },
     needsOwner: ({ body }) => ifWithKeys(body),
     reveals: "all objects, volumes and images; with keys, the cluster's keys",
     answer: value<SavedReport>(),
+  }),
+  backupSources: route('POST', '/backup/sources', {
+    access: 'administrator',
+    scope: 'cluster',
+    body: { selection: textsByName },
+    reveals: 'the names and sizes of volumes and host folders',
+    answer: value<readonly BackupSource[]>(),
   }),
   connectFolder: route('POST', '/backup/folder', {
     access: 'administrator',

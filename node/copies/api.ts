@@ -13,6 +13,14 @@ export {
   sourcesOf,
 } from './model/copies.ts'
 export { stateOfUnused } from './model/expiry.ts'
+export {
+  fillingFolder,
+  type FolderFill,
+  folderFillOf,
+  type Survey,
+  type SurveyFolder,
+  type SurveyQuestion,
+} from './model/folders.ts'
 export { lastCopiesAt } from './model/last-copies.ts'
 export {
   bucketHolder,

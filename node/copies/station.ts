@@ -8,6 +8,7 @@ import { whyUnmounted } from '../kubelet/volumes/kept/presence.ts'
 import type { PersistentVolume } from '../objects/generated/core-v1.ts'
 import { notCopied } from './errors.ts'
 import { Filler } from './filling/filler.ts'
+import { FolderFiller } from './folders/filler.ts'
 import { Desk } from './holding/desk.ts'
 import { Holders, type HoldersDeps } from './holding/holders.ts'
 import { Readers } from './reading/readers.ts'
@@ -31,6 +32,7 @@ export class Station {
   readonly #volumes: Informer<PersistentVolume>
   readonly #copier: Copier
   readonly #filler: Filler
+  readonly #folderFiller: FolderFiller
   #unfollow: (() => void) | undefined
 
   constructor(deps: StationDeps) {
@@ -58,6 +60,7 @@ export class Station {
       remove: removeVolumeFolder,
       workshop: (name: string) => join(deps.volumesDirectory, newPrefix + name),
     }
+    this.#folderFiller = new FolderFiller({ ...deps, repositories: this.repositories, volumes: deps.volumes.cache })
     this.#filler = new Filler({ ...deps, folders, repositories: this.repositories, volumes: deps.volumes.cache })
   }
 
@@ -69,13 +72,14 @@ export class Station {
     this.#unfollow = this.#volumes.onChange(({ object }) => {
       this.#copier.consider(object)
       this.#filler.consider(object)
+      this.#folderFiller.consider(object)
     })
     await this.#copier.start()
   }
 
   async stop(): Promise<void> {
     this.#unfollow?.()
-    await Promise.all([this.#copier.stop(), this.#filler.stop()])
+    await Promise.all([this.#copier.stop(), this.#filler.stop(), this.#folderFiller.stop()])
     this.holders.close()
   }
 }

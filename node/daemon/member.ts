@@ -179,6 +179,7 @@ export async function runMember(deps: MemberDeps, options: Settings, address: st
       store, peer, access, client, clock, manage, name, apiPort: options.apiPort, host: () => location.host(), archivesDirectory: archivesDirectory(options), leave, journal,
       ranges: location.network, examineNetwork: (isExamined) => network.examine(isExamined), location, handOverImages: () => imageKeeper.handOver(), holders: options.holders,
       images: uploads.contents,
+      survey: async (node, question) => (await copying.station()).holders.survey(node, question),
       checker,
       awaitsEdge: () => network.awaitsEdge(),
     }),

@@ -1,10 +1,13 @@
 // Reads of config maps, secrets and Services for one pass over a Pod, from this peer's own copy of the state: they work
 // without a majority, and they are never older than the Pod that refers to them, because one log carries both.
+import { createClient } from '../client/client.ts'
 import { ifNotFound, ifOutOfReach } from '../client/errors.ts'
+import { persistentVolumes } from '../client/resource-types.ts'
 import type { ApiObject, Transport } from '../client/types.ts'
 import type { ConfigMap, PersistentVolume, PersistentVolumeClaim, Pod, Secret, Service } from '../objects/generated/core-v1.ts'
 import type { RuntimeClass } from '../objects/generated/node-v1.ts'
 import { claimsOf } from '../objects/volumes/claims.ts'
+import { hostFolderLabel } from '../objects/volumes/host-folders.ts'
 import { runtimeError } from './errors.ts'
 import { containersOf, specOf } from './view.ts'
 
@@ -87,6 +90,12 @@ export async function readServices(transport: Transport, pod: Pod): Promise<read
   const list = await transport.send({ method: 'GET', path, query: ownCopy }) as { readonly items?: readonly Service[] | null }
   const listed = (list.items ?? []).filter((each) => !(each.metadata.name === 'kubernetes' && each.metadata.namespace === 'default'))
   return [...own, ...listed]
+}
+
+/** The volumes that stand for host folders. */
+export async function readFolderVolumes(transport: Transport): Promise<readonly PersistentVolume[]> {
+  const { items } = await createClient(transport).resource(persistentVolumes).list({ ...ownCopy, labelSelector: hostFolderLabel })
+  return items
 }
 
 /** The runtime's handler that the Pod's class stands for; empty for the default one. Rejects with runtimeError when the class is gone. */

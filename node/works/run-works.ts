@@ -9,7 +9,8 @@ import type { Logger } from '../base/logger.ts'
 import type { Metrics } from '../base/metrics.ts'
 import type { SharedObjects } from '../client/shared-objects.ts'
 import { createControllers } from '../controllers/manager.ts'
-import { copiesController, type CopiesParts } from '../copies/controller/controller.ts'
+import { copiesController } from '../copies/controller/controller.ts'
+import type { Holders } from '../copies/holding/holders.ts'
 import { mastersGroup } from '../identity/users.ts'
 import type { OpenImages } from '../images/model/contents.ts'
 import type { Peer } from '../peer/peer.ts'
@@ -42,7 +43,7 @@ export interface WorksDeps {
   /** The option of that name. */
   readonly defaultTolerationSeconds?: number | undefined
   /** The way to those who hold copies of volumes. */
-  readonly holders: CopiesParts['holders']
+  readonly holders: () => Promise<Holders>
   /** The images that no registry has. */
   readonly images?: OpenImages | undefined
   /** Starts a part, and stops it when the daemon ends. */
@@ -90,7 +91,14 @@ export async function runWorks(
         aggregationController,
         certificateSigner((csr, seconds) => peer.signing.user(csr, seconds)),
         secretsAnew(store, peer),
-        scheduledBackup({ store, peer, clock, images, logger: logger.child('daemon') }),
+        scheduledBackup({
+          store,
+          peer,
+          clock,
+          images,
+          survey: async (node, question) => (await holders()).survey(node, question),
+          logger: logger.child('daemon'),
+        }),
         acmeLoader(metrics),
         dnsLoader(peer.identity.file.cluster),
         policyStatusController,

@@ -3,6 +3,7 @@
 // it has.
 import { scheduleChanged } from '../backup/errors.ts'
 import { imageLacksOf } from '../backup/file/images.ts'
+import type { SurveyParts } from '../backup/state/contents.ts'
 import { scheduledTimeoutMs } from '../backup/model/report.ts'
 import { openPlace } from '../backup/places/place.ts'
 import { thinOut } from '../backup/places/thinning.ts'
@@ -24,9 +25,10 @@ import {
   scheduleSecretKey,
   storedReportLease,
 } from '../backup/state/scheduled.ts'
-import { tidyPlaceholders, tidyPlaces, tidyRequests } from '../backup/state/tidying.ts'
+import { tidyFolders, tidyPlaceholders, tidyPlaces, tidyRequests } from '../backup/state/tidying.ts'
 import type { Place } from '../backup/places/types.ts'
 import { lacksOf, scheduleAsker } from '../backup/volumes/saving.ts'
+import { selectionIn } from '../backup/volumes/selection.ts'
 import type { Clock } from '../base/clock.ts'
 import { messageOf } from '../base/errors.ts'
 import type { Logger } from '../base/logger.ts'
@@ -46,8 +48,7 @@ const tidyKey = 'tidy'
 const trialKey = 'trial'
 const reportKey = 'report'
 
-export interface ScheduledParts {
-  readonly store: StateReader
+export interface ScheduledParts extends SurveyParts {
   readonly peer: Pick<Peer, 'identity' | 'keys' | 'peers' | 'agreed'>
   readonly clock: Clock
   readonly logger: Logger
@@ -119,6 +120,7 @@ class ScheduledBackup implements Controller {
     const isDue = this.#tidied === undefined || now.atMs - this.#tidied.atMs >= backupTidyMs
     if (!isDue && now.revision === this.#tidied?.revision) return
     await tidyRequests(parts, scheduleFields(this.#state)?.['volumes'] === 'true')
+    await tidyFolders(parts)
     if (isDue) this.#unnamedPlaces = await tidyPlaces(parts, this.#unnamedPlaces)
     this.#tidied = now
   }
@@ -178,6 +180,7 @@ class ScheduledBackup implements Controller {
       patienceMs,
       timeoutMs: Math.min(everyMs, scheduledTimeoutMs),
       check,
+      selection: selectionIn(scheduleFields(this.#state)),
     })
   }
 
@@ -185,7 +188,7 @@ class ScheduledBackup implements Controller {
   async #finish(
     { to, keep, passphrase }: Schedule,
     place: Place,
-    { name, savedMs, sizeBytes, volumes, images, head }: Saved,
+    { name, savedMs, sizeBytes, volumes, images, head, uncovered }: Saved,
   ): Promise<Partial<ScheduleRecord>> {
     const { logger } = this.#parts
     const lacks = volumes === undefined ? [] : [...lacksOf(volumes), ...imageLacksOf(images)]
@@ -204,9 +207,10 @@ class ScheduledBackup implements Controller {
     if (lacking === undefined) logger.info('a backup was made', { to, name, sizeBytes })
     else logger.warn('a backup lacks volumes', { to, name, lacks })
     if (lacking !== undefined) this.#warn('BackupIncomplete', lacking)
+    if (uncovered !== undefined) this.#warn('BackupLacksFolders', `${name} lacks ${uncovered}`)
     if (place.warning !== undefined) this.#warn('BackupNotReadBack', place.warning)
     if (unthinned !== undefined) this.#warn('BackupsNotThinned', unthinned)
-    return { savedMs, name, sizeBytes, volumes: head.volumes?.saved, lacking, unthinned }
+    return { savedMs, name, sizeBytes, volumes: head.volumes?.saved, lacking, uncovered, unthinned }
   }
 
   #warn(reason: string, message: string): void {

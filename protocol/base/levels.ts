@@ -52,3 +52,6 @@ export const servingLevel = 10
 
 /** Every member keeps a cluster passive during the rehearsal of a restore. */
 export const rehearsalLevel = 11
+
+/** Every node backs up and restores host folders, and leaves excluded files out. */
+export const hostFoldersLevel = 11

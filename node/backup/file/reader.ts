@@ -4,7 +4,7 @@
 // 100,000 objects again and again, and everybody would wait for it.
 import { promisify } from 'node:util'
 import { zstdDecompress } from 'node:zlib'
-import { numberIn, stringIn } from '../../objects/access.ts'
+import { numberIn, stringIn, stringsIn } from '../../objects/access.ts'
 import { isObject } from '../../objects/encoding.ts'
 import type { Json, JsonObject } from '../../objects/json.ts'
 import { isRepositoryName, snapshotIn, unlessEmpty } from '../../copies/api.ts'
@@ -193,6 +193,7 @@ export async function readBackup(
   const volumes: BackupVolume[] = []
   let keys: BackupKeys | undefined
   let images: BackupImages | undefined
+  let omitted: readonly string[] = []
   let number = 0
   let isWhole = false
   let count = 0
@@ -208,6 +209,7 @@ export async function readBackup(
       if (isObject(end)) {
         isWhole = end['objects'] === count
         images = backupImagesIn(end['images'])
+        omitted = stringsIn(end, 'omitted')
       } else if (found !== undefined) keys = keysIn(found)
       else if (volume !== undefined) volumes.push(volumeIn(volume))
       else {
@@ -227,7 +229,14 @@ export async function readBackup(
     await rest?.()
   }
   if (!isWhole) throw cutOff()
-  return { head, entries, keys, volumes, ...(images === undefined ? {} : { images }) }
+  return {
+    head,
+    entries,
+    keys,
+    volumes,
+    ...(omitted.length === 0 ? {} : { omitted }),
+    ...(images === undefined ? {} : { images }),
+  }
 }
 
 async function linesOf(packed: Buffer): Promise<readonly string[]> {
@@ -265,7 +274,8 @@ function volumeIn(value: Json): BackupVolume {
   const [snapshot] = snapshotIn(written ?? null)
   if (snapshot === undefined || !isRepositoryName(repository))
     throw backupDamaged.make({ found: `it lists no volume copy for ${claim}` })
-  return { claim, copy: { ...snapshot, repository }, lack }
+  const exclude = stringsIn(value, 'exclude')
+  return { claim, copy: { ...snapshot, repository }, lack, ...(exclude.length === 0 ? {} : { exclude }) }
 }
 
 function keysIn(value: Json): BackupKeys {

@@ -81,5 +81,7 @@ export interface Backup {
   readonly entries: readonly ReadEntry[]
   readonly keys: BackupKeys | undefined
   readonly volumes: readonly BackupVolume[]
+  /** The host folders that were excluded, or are no data. */
+  readonly omitted?: readonly string[] | undefined
   readonly images?: BackupImages | undefined
 }

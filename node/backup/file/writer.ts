@@ -41,6 +41,7 @@ export interface Sealing {
   readonly keys?: BackupKeys | undefined
   /** Those that the head counts. Their keys are Secrets, and so a backup with volumes is always sealed. */
   readonly volumes?: readonly BackupVolume[] | undefined
+  readonly omitted?: readonly string[] | undefined
 }
 
 /** The file's bytes. Throws SHOAL_BAD_PASSPHRASE before the first. `rest` is awaited between frames. */
@@ -116,7 +117,7 @@ function* frames(
 ): Generator<{ readonly lines: Buffer; readonly isLast: boolean }> {
   const lines = new Lines()
   let count = 0
-  const { keys, volumes = [] } = sealing ?? {}
+  const { keys, omitted, volumes = [] } = sealing ?? {}
   if (keys !== undefined) lines.text(line({ keys }))
   for (const volume of volumes) lines.text(line({ volume }))
   for (const entry of entries) {
@@ -125,7 +126,7 @@ function* frames(
     if (lines.sizeBytes >= frameBytes) yield { lines: lines.take(), isLast: false }
   }
   // Releases that know no images refuse a new kind of line, but pass over a new field.
-  const end = { objects: count, images: images && { version: imagesVersion, ...images } }
+  const end = { objects: count, omitted, images: images && { version: imagesVersion, ...images } }
   yield { lines: lines.text(line({ end })).take(), isLast: true }
 }
 

@@ -29,6 +29,8 @@ export interface BackupReport {
   readonly failure?: string | undefined
   /** Which volumes and images the newest backup lacks, and why. */
   readonly lacking?: string | undefined
+  /** Names the host folders that the schedule neither includes nor excludes. */
+  readonly uncovered?: string | undefined
   readonly trial?: TrialRestore | undefined
 }
 
@@ -50,6 +52,7 @@ export function reportOf(lease: { readonly metadata: ObjectMeta } | undefined): 
     awaitedSince: text('awaitedSince'),
     failure: text('failure'),
     lacking: text('lacking'),
+    uncovered: text('uncovered'),
     trial: trialIn(note['trial']),
   }
 }

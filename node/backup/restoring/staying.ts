@@ -5,6 +5,7 @@ import { apiBalancer, apiService } from '../../objects/api-services.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import { oneOffLabel } from '../../objects/pods/projects.ts'
 import { allocatorName, managedByLabel, ownServiceCidr } from '../../objects/services/service-ranges.ts'
+import { hostFolderLabel } from '../../objects/volumes/host-folders.ts'
 import { dnsLabel } from '../../public-dns/model/status.ts'
 
 /** What an object's key in the state says of it. */
@@ -61,6 +62,8 @@ export function staysAway({ resource, namespace, name }: Place, object: JsonObje
   if (never.has(resource) || (resource === 'core/configmaps' && name === 'kube-root-ca.crt')) return 'cluster'
   // It says what is at the DNS provider now, which a restore does not set back.
   if (valueIn(object, 'metadata', 'labels', dnsLabel) !== undefined) return 'cluster'
+  // A restore writes its own for the host folders that it fills.
+  if (valueIn(object, 'metadata', 'labels', hostFolderLabel) !== undefined) return 'cluster'
   if (resource === 'core/services' && ofApi(namespace, name)) return 'cluster'
   if (resource === 'networking.k8s.io/servicecidrs' && name === ownServiceCidr) return 'cluster'
   if (

@@ -2,6 +2,7 @@
 // new PersistentVolume, so only those backups still know its claim's last copy.
 import { keyOfRepository, keySecretName } from '../../copies/api.ts'
 import { stringIn } from '../../objects/access.ts'
+import { folderIn } from '../../objects/volumes/host-folders.ts'
 import { failureCode } from '../../platform/failures.ts'
 import type { StateReader } from '../../store/types.ts'
 import { readBackup } from '../file/reader.ts'
@@ -36,10 +37,10 @@ async function read({ place, passphrase }: BackupSeries, name: string): Promise<
 }
 
 /** The backup's copy of the claim, if it is still the same claim and a new backup would have the copy's key. */
-function usableCopy({ volumes, entries }: Backup, claim: string, store: StateReader): BackupVolume['copy'] {
-  const copy = volumes.find((one) => one.claim === claim)?.copy
+function usableCopy({ entries }: Backup, { claim, copy }: BackupVolume, store: StateReader): BackupVolume['copy'] {
   const uid = stringIn(entries.find(({ key }) => key === claimsPrefix + claim)?.object, 'metadata', 'uid')
-  if (copy === undefined || uid !== claimNamed(store, claim)?.metadata.uid) return undefined
+  const isSame = folderIn(claim) !== undefined || uid === claimNamed(store, claim)?.metadata.uid
+  if (copy === undefined || !isSame) return undefined
   const secret = systemSecretsPrefix + keySecretName(keyOfRepository(copy.repository))
   return store.get(secret) === undefined ? undefined : copy
 }
@@ -57,8 +58,10 @@ export async function withEarlierCopies(
     const backup = await read(series, name)
     if (backup === undefined) continue
     for (const volume of lacking) {
-      const copy = usableCopy(backup, volume.claim, store)
-      if (copy !== undefined && (await hasSnapshot(series.place, copy))) byClaim.set(volume.claim, { ...volume, copy })
+      const earlier = backup.volumes.find(({ claim }) => claim === volume.claim) ?? volume
+      const copy = usableCopy(backup, earlier, store)
+      if (copy !== undefined && (await hasSnapshot(series.place, copy)))
+        byClaim.set(volume.claim, { ...earlier, lack: volume.lack })
     }
   }
   return [...byClaim.values()]

@@ -1,6 +1,8 @@
 // Reads the claims, volumes and Nodes that backups of volumes ask about, straight from this peer's copy of the state.
 import type { Node, PersistentVolume, PersistentVolumeClaim } from '../../objects/generated/core-v1.ts'
+import { folderTitle, hostFolderOf } from '../../objects/volumes/host-folders.ts'
 import type { StateReader, StoredValue } from '../../store/types.ts'
+import { folderVolumePrefix } from '../folders/volumes.ts'
 import { type Subject, subjectOf } from '../volumes/saving.ts'
 
 export const claimsPrefix = '/registry/core/persistentvolumeclaims/'
@@ -28,6 +30,14 @@ export const claimNamed = (store: StateReader, key: string): PersistentVolumeCla
 /** The volumes whose names begin so. */
 export const volumesNamed = (store: StateReader, prefix = ''): readonly PersistentVolume[] =>
   store.range(volumesPrefix + prefix).items.map((stored): PersistentVolume => JSON.parse(textOf(stored)))
+
+/** The host folders that have a volume, under their name in each project. */
+export function folderSubjectsIn(store: StateReader): readonly Subject[] {
+  return volumesNamed(store, folderVolumePrefix).flatMap((volume) => {
+    const folder = hostFolderOf(volume)
+    return folder?.namespaces.map((namespace) => ({ claim: folderTitle(namespace, folder), volume })) ?? []
+  })
+}
 
 /** The claims whose data belongs into a backup. */
 export function subjectsIn(store: StateReader): readonly Subject[] {

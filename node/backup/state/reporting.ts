@@ -21,12 +21,19 @@ export async function publishReport(state: StateReader, client: Client, clock: C
     await resource.delete(name, namespace).catch(ifNotFound(undefined))
     return
   }
-  const { savedMs, reason, lacking, trial } = readScheduleRecord(state) ?? {}
+  const { savedMs, reason, lacking, uncovered, trial } = readScheduleRecord(state) ?? {}
   const times =
     savedMs === undefined
       ? { awaitedSince: reportOf(lease)?.awaitedSince ?? timestamp(clock.wallMs()) }
       : { savedAt: timestamp(savedMs) }
-  const metadata = reportMetadata({ every: fields['every'] ?? '', ...times, failure: reason, lacking, trial })
+  const metadata = reportMetadata({
+    every: fields['every'] ?? '',
+    ...times,
+    failure: reason,
+    lacking,
+    uncovered,
+    trial,
+  })
   if (lease === undefined) await resource.create({ metadata })
   else if (lease.metadata.annotations?.[reportLabel] !== metadata.annotations?.[reportLabel])
     await resource.patch(name, namespace, { metadata })

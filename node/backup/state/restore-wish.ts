@@ -28,6 +28,8 @@ export interface RestoreWish {
   readonly wantsNewest?: boolean | undefined
   /** Claims whose data is not found begin empty; otherwise nothing is done if there are such. */
   readonly withoutVolumes?: boolean | undefined
+  /** Each is `OLD=NEW`: the node that gets the host folders of one that is gone. */
+  readonly nodes?: readonly string[] | undefined
 }
 
 /** Checks that the caller adds to a restore. Each may refuse it by throwing. */

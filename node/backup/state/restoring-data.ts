@@ -7,8 +7,9 @@ import { objectsIn, stringIn } from '../../objects/access.ts'
 import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import { awaitedBy, keyOfRepository, keySecretName } from '../../copies/api.ts'
-import type { StateReader } from '../../store/types.ts'
-import type { Backup, ReadEntry } from '../file/types.ts'
+import { homeOf } from '../../objects/volumes/matching.ts'
+import type { ReadEntry } from '../file/types.ts'
+import { type FoldersView, RestoredFolders } from './restoring-folders.ts'
 import { NamedImages } from '../images/named.ts'
 import type { RestoredImages } from '../images/restoring.ts'
 import { awaitedCopyOf, type Data } from '../restoring/data.ts'
@@ -28,11 +29,9 @@ export const isForData = (key: string): boolean =>
   key.startsWith(systemSecretsPrefix + keySecretName('')) || key === systemSecretsPrefix + scheduleSecret.name
 
 /** What a restore knows. */
-export interface DataView extends Omit<Search, 'secret'> {
-  readonly backup: Backup
+export interface DataView extends Omit<Search, 'secret'>, FoldersView {
   /** An entry's object, if it opens here. */
   readonly open: (entry: ReadEntry) => JsonObject | undefined
-  readonly store: StateReader
 }
 
 export class RestoredData {
@@ -48,19 +47,22 @@ export class RestoredData {
   readonly images = new NamedImages()
   /** Claims that the backup has data of, and that are there. */
   readonly living: string[] = []
+  readonly folders: RestoredFolders
 
   constructor(view: DataView) {
     this.#view = view
     const wanted = view.backup.entries.filter(({ key }) => isForData(key) || key.startsWith(volumesPrefix))
     this.#entries = new Map(wanted.map((entry) => [entry.key, entry]))
     this.#finder = new DataFinder({ ...view, secret: (name) => this.#fields(name) })
+    this.folders = new RestoredFolders(view, (saved) => this.#finder.find(saved, undefined))
   }
 
   /** Looks for the data of the claims among the candidates; answers the candidates with the keys of what was found. */
   async find(candidates: readonly Candidate[]): Promise<readonly Candidate[]> {
-    const { backup, store, peer } = this.#view
+    const { backup, store } = this.#view
     const has = (key: string): boolean => store.get(key) !== undefined
     const present = new Map(subjectsIn(store).map(({ claim, volume }) => [claim, volume]))
+    await this.folders.plan(new Set(candidates.map(({ uid }) => uid)))
     for (const { key, object } of candidates.filter((candidate) => candidate.key.startsWith(claimsPrefix))) {
       const claim = key.slice(claimsPrefix.length)
       const saved = backup.volumes.find((volume) => volume.claim === claim)
@@ -77,9 +79,8 @@ export class RestoredData {
         saved ?? (awaited === undefined ? undefined : { claim, copy: awaited }),
         volume,
       )
-      // One that no Pod would ask for is not left waiting on a place that may be gone by then.
       if (data !== undefined)
-        this.#found.set(key, 'copy' in data && !this.#isUsed(claim) ? { ...data, node: peer } : data)
+        this.#found.set(key, 'copy' in data ? { ...data, node: this.#nodeFor(key, volume) } : data)
     }
     const places = new Set([...this.#finder.used].map(({ name }) => systemSecretsPrefix + name))
     const keys = this.#keys().filter((one) => !has(one.key) && !candidates.some(({ key }) => key === one.key))
@@ -100,7 +101,7 @@ export class RestoredData {
         ? []
         : [{ claim: key.slice(claimsPrefix.length), at: data.copy.at, lack: data.lack }]
     })
-    return [...this.#resumed, ...begun]
+    return [...this.#resumed, ...begun, ...this.folders.described()]
   }
 
   /** Brings back the images, which lie in the same places as the volumes. */
@@ -115,6 +116,13 @@ export class RestoredData {
     for (const { name, fields } of this.#finder.used) await saveSecret(client, name, fields)
   }
 
+  /** The node of the claim under this key; undefined if its Pod decides. */
+  #nodeFor(key: string, volume: PersistentVolume | undefined): string | undefined {
+    const withFolders = this.folders.nodeFor(placeOf(key).namespace, volume && homeOf(volume))
+    // One that no Pod would ask for is not left waiting on a place that may be gone by then.
+    return withFolders ?? (this.#isUsed(key.slice(claimsPrefix.length)) ? undefined : this.#view.peer)
+  }
+
   /** The volume that the claim had, or its placeholder. */
   #volumeOf(claim: JsonObject): PersistentVolume | undefined {
     const name = stringIn(claim, 'spec', 'volumeName') || (awaitedBy(typed(claim)) ?? '')
@@ -123,7 +131,9 @@ export class RestoredData {
   }
 
   #keys(): readonly Candidate[] {
-    const copies = [...this.#found.values()].flatMap((data) => ('copy' in data ? [data.copy] : []))
+    const copies = [...this.#found.values(), ...this.folders.fills].flatMap((data) =>
+      'copy' in data ? [data.copy] : [],
+    )
     const keys = new Set(
       copies.map(({ repository }) => systemSecretsPrefix + keySecretName(keyOfRepository(repository))),
     )

@@ -7,6 +7,7 @@ import type { Transaction } from '../../../protocol/message/transaction.ts'
 import { socketCaller } from '../../base/control.ts'
 import { readBackup } from '../file/reader.ts'
 import type { Backup, ReadEntry } from '../file/types.ts'
+import type { SurveyParts } from './contents.ts'
 import { type Candidate, inOrder, kinshipOf } from '../restoring/order.ts'
 import { planObject, type RestoreView } from '../restoring/plan.ts'
 import { type Place, placeOf, staysAway } from '../restoring/staying.ts'
@@ -53,8 +54,7 @@ import { namespaceKey, prepare, type Prepared } from './writes.ts'
 import { mayNeed, type RestoreWish, type Review, selectorIn } from './restore-wish.ts'
 import { Returning } from './returning.ts'
 
-export interface RestoringParts {
-  readonly store: StateReader
+export interface RestoringParts extends SurveyParts {
   readonly peer: {
     readonly identity: { readonly file: { readonly cluster: string } }
     readonly keys: Pick<Peer['keys'], 'authorityCertificate' | 'dataKey' | 'dataKeys' | 'replace'>
@@ -167,6 +167,9 @@ class Restorer {
       wantsNewest: wish.wantsNewest === true,
       open: (entry) => entry.object ?? this.#opened(entry),
       store: parts.store,
+      survey: parts.survey,
+      nodes: wish.nodes,
+      withoutVolumes: wish.withoutVolumes,
     })
     for (const entry of backup.entries) {
       const object = entry.key.startsWith(volumesPrefix) ? entry.object : undefined
@@ -215,8 +218,8 @@ class Restorer {
       asks,
       counts: { made: planned.length - changed, changed, kept: candidates.length - planned.length },
       lines: planned.slice(0, restoreLinesMost).map(lineOf),
-      notes: [...this.#notes, ...images.notes],
-      failed: [...this.#failed, ...images.failed],
+      notes: [...this.#notes, ...this.#data.folders.notes, ...images.notes],
+      failed: [...this.#failed, ...this.#data.folders.failed, ...images.failed],
       volumes,
     }
   }
@@ -367,6 +370,7 @@ class Restorer {
     }
     try {
       await this.#data.savePlaces(this.#parts.client)
+      await this.#data.folders.order(this.#parts.client)
       for (const { candidate } of planned) {
         const outcome = planObject(candidate, this.#view)
         if (outcome.kind === 'keep') {

@@ -7,6 +7,7 @@ import { ifNotFound } from '../../client/errors.ts'
 import { persistentVolumes } from '../../client/resource-types.ts'
 import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
 import {
+  answersTo,
   copiesOf,
   type Copy,
   type CopyRequest,
@@ -17,14 +18,19 @@ import {
   requestsOf,
   sourcesOf,
 } from '../../copies/api.ts'
+import { hostFolderOf } from '../../objects/volumes/host-folders.ts'
 import { homeOf } from '../../objects/volumes/matching.ts'
 import type { StateReader } from '../../store/types.ts'
 import type { BackupVolume } from '../file/types.ts'
+import { type PlannedFolder, titlesOf } from './contents.ts'
+import { folderVolumeName, saveFolderVolume } from '../folders/volumes.ts'
 import { hasSnapshot } from '../places/marks.ts'
 import type { Place } from '../places/types.ts'
-import { type Standing, standingOf, type Subject } from '../volumes/saving.ts'
+import { type Standing, standingOf } from '../volumes/saving.ts'
+import type { Selection } from '../volumes/selection.ts'
+import { captureGroups, claimSource, type Source } from '../volumes/sources.ts'
 import { volumesLookMs } from './limits.ts'
-import { nodeNamed, subjectsIn } from './objects.ts'
+import { nodeNamed, subjectsIn, volumesNamed } from './objects.ts'
 
 export interface SavingParts {
   readonly store: StateReader
@@ -42,6 +48,7 @@ export interface VolumesOrder {
   readonly timeoutMs: number
   /** Is called between two looks, and throws if the backup is wanted no more. */
   readonly check?: () => void
+  readonly selection?: Selection | undefined
 }
 
 /** What the place has of each volume when all are there, or waiting is of no more use. */
@@ -49,10 +56,31 @@ export async function saveVolumes(
   parts: SavingParts,
   place: Place,
   order: VolumesOrder,
+  folders: readonly PlannedFolder[] = [],
 ): Promise<readonly BackupVolume[]> {
+  const { store, client } = parts
+  for (const folder of folders) await saveFolderVolume(client, folder)
+  const sourcesNow = (): readonly Source[] => [
+    ...subjectsIn(store).flatMap((subject) => claimSource(subject, order.selection?.exclude ?? [], order.to)),
+    ...folders.flatMap((folder) => folderSource(store, folder)),
+  ]
+  // An upload that an earlier backup began must end when its volume is excluded.
+  const included = new Set(sourcesNow().map(({ volume }) => volume.metadata.name))
+  const others = volumesNamed(store).filter(({ metadata }) => !included.has(metadata.name))
+  await withdrawUnanswered(client, others, order.by)
   const found: BackupVolume[] = []
-  for (const outcome of await new Asking(parts, order).run()) found.push(await asSaved(place, outcome))
-  return found
+  for (const outcome of await new Asking(parts, order).run(sourcesNow)) {
+    const { titles, exclude } = outcome
+    const saved = await asSaved(place, outcome)
+    found.push(...titles.map((claim) => ({ claim, ...saved, ...(exclude.length === 0 ? {} : { exclude }) })))
+  }
+  const lost = folders.flatMap(titlesOf).filter((title) => !found.some(({ claim }) => claim === title))
+  return [...found, ...lost.map((claim) => ({ claim, lack: 'its PersistentVolume was deleted' }))]
+}
+
+function folderSource(store: StateReader, folder: PlannedFolder): readonly Source[] {
+  const { exclude = [] } = folder
+  return volumesNamed(store, folderVolumeName(folder)).map((volume) => ({ titles: titlesOf(folder), volume, exclude }))
 }
 
 /** Takes an asker's request from a volume. */
@@ -64,16 +92,27 @@ export async function withdraw(client: Client, volume: PersistentVolume, by: str
     .catch(ifNotFound(undefined))
 }
 
-interface Outcome extends Subject {
+/** Takes back an asker's unanswered requests, which would be tried for ever. */
+export async function withdrawUnanswered(
+  client: Client,
+  volumes: readonly PersistentVolume[],
+  by: string,
+): Promise<void> {
+  for (const volume of volumes) {
+    const request = requestsOf(volume).find((one) => one.by === by)
+    if (request !== undefined && answersTo(volume, request).length === 0) await withdraw(client, volume, by)
+  }
+}
+
+interface Outcome extends Source {
   readonly standing: Standing
 }
 
 class Asking {
   readonly #parts: SavingParts
   readonly #order: VolumesOrder
-  readonly #id = randomUUID().slice(0, 8)
   /** By volume: the id of the request that it had before it was asked. */
-  readonly #earlier = new Map<string, string | undefined>()
+  readonly #earlier = new Map<string | undefined, string | undefined>()
   /** By volume, on the boot clock. */
   readonly #heldUpMs = new Map<string, number>()
 
@@ -83,12 +122,14 @@ class Asking {
   }
 
   /** Volumes that are made meanwhile are asked, too. */
-  async run(): Promise<readonly Outcome[]> {
-    const { store, clock } = this.#parts
+  async run(sourcesNow: () => readonly Source[]): Promise<readonly Outcome[]> {
+    const { clock } = this.#parts
     const deadlineMs = clock.bootMs() + this.#order.timeoutMs
     for (;;) {
-      const outcomes: Outcome[] = []
-      for (const subject of subjectsIn(store)) outcomes.push({ ...subject, standing: await this.#look(subject.volume) })
+      const sources = sourcesNow()
+      const unasked = sources.filter(({ volume }) => !this.#earlier.has(volume.metadata.name) && !isToBeFilled(volume))
+      for (const group of captureGroups(unasked)) await this.#ask(group)
+      const outcomes = sources.map((source) => this.#look(source))
       const awaited = outcomes.filter((outcome) => this.#isAwaited(outcome))
       if (awaited.length === 0 || clock.bootMs() >= deadlineMs) return outcomes
       await delay(clock, volumesLookMs)
@@ -96,19 +137,28 @@ class Asking {
     }
   }
 
-  async #look(volume: PersistentVolume): Promise<Standing> {
-    const { store, client } = this.#parts
-    const { by, to } = this.#order
-    const name = volume.metadata.name ?? ''
-    const standing: CopyRequest | undefined = requestsOf(volume).find((request) => request.by === by)
-    if (!this.#earlier.has(name) && !isToBeFilled(volume)) {
-      this.#earlier.set(name, standing?.id)
-      const patch = { metadata: { annotations: requesting({ by, to, id: this.#id }) } }
-      await client.resource(persistentVolumes).patch(name, undefined, patch).catch(ifNotFound(undefined))
+  #requestOn(volume: PersistentVolume): CopyRequest | undefined {
+    return requestsOf(volume).find(({ by }) => by === this.#order.by)
+  }
+
+  async #ask(group: readonly Source[]): Promise<void> {
+    const { by, to, selection } = this.#order
+    const common = { by, to, id: randomUUID().slice(0, 8), together: group.length, acceptsLive: selection?.acceptsLive }
+    for (const { volume, exclude } of group) {
+      const { name = '' } = volume.metadata
+      this.#earlier.set(name, this.#requestOn(volume)?.id)
+      const patch = { metadata: { annotations: requesting({ ...common, exclude }) } }
+      await this.#parts.client.resource(persistentVolumes).patch(name, undefined, patch).catch(ifNotFound(undefined))
     }
-    // Another backup to this place may have asked since; its copy is later still, and as good.
-    const request = standing?.id === this.#earlier.get(name) ? undefined : standing
-    return standingOf(volume, request, nodeNamed(store, homeOf(volume) ?? ''))
+  }
+
+  #look(source: Source): Outcome {
+    const { volume } = source
+    const latest = this.#requestOn(volume)
+    // Another backup to this place may have asked since; its copy is later still, and says what it leaves out.
+    const request = latest?.id === this.#earlier.get(volume.metadata.name) ? undefined : latest
+    const standing = standingOf(volume, request, nodeNamed(this.#parts.store, homeOf(volume) ?? ''))
+    return { ...source, exclude: request?.exclude ?? source.exclude, standing }
   }
 
   #isAwaited({ volume, standing }: Outcome): boolean {
@@ -130,9 +180,8 @@ const elsewhere = 'its copy is not where this peer looks: a folder must be the s
  * A backup that lacks a volume takes over its last copy: otherwise a machine that is gone for long would see that one
  * thinned out.
  */
-async function asSaved(place: Place, { claim, volume, standing }: Outcome): Promise<BackupVolume> {
-  if (standing.kind === 'saved' && (await hasSnapshot(place, standing.copy)))
-    return { claim, copy: named(standing.copy) }
+async function asSaved(place: Place, { volume, standing }: Outcome): Promise<Omit<BackupVolume, 'claim'>> {
+  if (standing.kind === 'saved' && (await hasSnapshot(place, standing.copy))) return { copy: named(standing.copy) }
   const lack =
     standing.kind === 'held up'
       ? standing.reason
@@ -141,16 +190,18 @@ async function asSaved(place: Place, { claim, volume, standing }: Outcome): Prom
         : 'its copy takes longer, and goes on'
   for (const copy of [...copiesOf(volume), ...sourcesOf(volume)]) {
     if (placeSecretOf(copy.holder) === undefined || !(await hasSnapshot(place, copy))) continue
-    // One that is still being filled from this very copy has nothing newer.
-    return isToBeFilled(volume) ? { claim, copy: named(copy) } : { claim, copy: named(copy), lack }
+    // One that is still being filled from this very copy has nothing newer. A host folder may have.
+    const isCurrent = isToBeFilled(volume) && hostFolderOf(volume) === undefined
+    return isCurrent ? { copy: named(copy) } : { copy: named(copy), lack }
   }
-  return { claim, lack }
+  return { lack }
 }
 
-const named = ({ repository, id, round, at, bytes }: Copy): BackupVolume['copy'] => ({
+const named = ({ repository, id, round, at, bytes, isLive }: Copy): BackupVolume['copy'] => ({
   repository,
   id,
   round,
   at,
   bytes,
+  isLive,
 })

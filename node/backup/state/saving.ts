@@ -6,9 +6,11 @@ import type { StateReader } from '../../store/types.ts'
 import { volumesTooEarly } from '../errors.ts'
 import { checkPassphrase } from '../file/sealing.ts'
 import type { BackupVolume } from '../file/types.ts'
+import { checkSelectionLevel, planFolders, type SurveyParts, titlesOf } from './contents.ts'
 import { saveMark } from '../places/marks.ts'
 import { backupName, clusterPrefix } from '../places/names.ts'
 import type { Place } from '../places/types.ts'
+import { selectionIn, uncoveredText } from '../volumes/selection.ts'
 import { type SavingParts, saveVolumes, type VolumesOrder } from './saving-volumes.ts'
 import { type Sealed, takeBackup, type Taken, type TakingParts } from './taking.ts'
 
@@ -21,6 +23,8 @@ export interface Saved {
   readonly images?: Taken['images']
   /** Undefined if none were asked for. */
   readonly volumes: readonly BackupVolume[] | undefined
+  /** Names the host folders that were neither included nor excluded. */
+  readonly uncovered?: string | undefined
 }
 
 /** Throws SHOAL_VOLUMES_TOO_EARLY while a peer of the cluster would neither copy nor fill a volume. */
@@ -57,18 +61,24 @@ export async function saveObjects(
 
 /** Saves volumes and objects. A volume that cannot be saved is named in the answer, and keeps nothing else from it. */
 export async function saveWithVolumes(
-  parts: TakingParts & SavingParts,
+  parts: TakingParts & SavingParts & SurveyParts,
   place: Place,
   sealed: Sealed,
   order: VolumesOrder,
 ): Promise<Saved> {
   checkVolumesLevel(parts.store)
+  const { selection = selectionIn() } = order
+  checkSelectionLevel(parts.store, selection)
   checkPassphrase(sealed.passphrase)
   const { cluster } = parts.peer.identity.file
   // No Pod is frozen for a place that is not there.
   await place.list(clusterPrefix(cluster))
-  const saved = await saveVolumes(parts, place, order)
+  const folders = await planFolders(parts, selection.exclude)
+  const wanted = folders.filter(({ exclude }) => exclude !== undefined)
+  const omitted = folders.filter((folder) => !wanted.includes(folder)).flatMap(titlesOf)
+  const uncovered = selection.withFolders ? undefined : uncoveredText(wanted)
+  const saved = await saveVolumes(parts, place, order, selection.withFolders ? wanted : [])
   const { withEarlierCopies } = await import('./earlier.ts')
   const volumes = await withEarlierCopies({ place, cluster, passphrase: sealed.passphrase }, parts.store, saved)
-  return saveObjects(parts, place, { ...sealed, volumes }, order.check)
+  return { ...(await saveObjects(parts, place, { ...sealed, volumes, omitted }, order.check)), uncovered }
 }

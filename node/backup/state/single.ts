@@ -1,33 +1,28 @@
 // One backup with volumes, as `shoal backup --volumes` asks for it. Its requests stay on the volumes, so that the next
 // backup to the same place saves only what has changed.
 import type { SavedReport } from '../../base/control.ts'
-import { answersTo, bucketHolder, placeHolder, requestsOf } from '../../copies/api.ts'
+import { bucketHolder, placeHolder } from '../../copies/api.ts'
 import { revealing } from '../../peer/keys/secrets-at-rest.ts'
 import { placeFailed } from '../errors.ts'
 import { imageLacksOf } from '../file/images.ts'
+import type { SurveyParts } from './contents.ts'
 import { openPlace } from '../places/place.ts'
 import { lacksOf, scheduleAsker } from '../volumes/saving.ts'
+import type { Selection } from '../volumes/selection.ts'
 import { shortPatienceMs, singleTimeoutMs } from './limits.ts'
-import { subjectsIn } from './objects.ts'
+import { folderSubjectsIn, subjectsIn, volumesNamed } from './objects.ts'
 import { type PlaceFields, placeSecretFor, saveSecret } from './place-secrets.ts'
 import { checkVolumesLevel, saveWithVolumes } from './saving.ts'
-import { type SavingParts, withdraw } from './saving-volumes.ts'
+import { type SavingParts, withdraw, withdrawUnanswered } from './saving-volumes.ts'
 import { scheduleFields } from './scheduled.ts'
 import type { Sealed, TakingParts } from './taking.ts'
 
-/** After a backup that broke off: its place may be gone, like the folder of a command that was interrupted. */
-async function withdrawUnanswered({ store, client }: SavingParts, by: string): Promise<void> {
-  for (const { volume } of subjectsIn(store)) {
-    const request = requestsOf(volume).find((one) => one.by === by)
-    if (request !== undefined && answersTo(volume, request).length === 0) await withdraw(client, volume, by)
-  }
-}
-
 /** Makes it. `name` is this peer's. Throws as `saveWithVolumes`. */
 export async function saveSingle(
-  parts: TakingParts & SavingParts & { readonly name: string },
+  parts: TakingParts & SavingParts & SurveyParts & { readonly name: string },
   fields: PlaceFields,
   sealed: Sealed,
+  selection?: Selection,
 ): Promise<SavedReport> {
   const { store, client, peer } = parts
   checkVolumesLevel(store)
@@ -50,20 +45,26 @@ export async function saveSingle(
     head,
     images,
     volumes = [],
+    uncovered,
   } = await saveWithVolumes(parts, place, sealed, {
     by,
     to,
     patienceMs: shortPatienceMs,
     timeoutMs: singleTimeoutMs,
+    selection,
   }).catch(async (error: unknown) => {
-    if (placeFailed.is(error)) await withdrawUnanswered(parts, by)
+    // The place may be gone, like the folder of a command that was interrupted.
+    if (placeFailed.is(error)) await withdrawUnanswered(client, volumesNamed(store), by)
     throw error
   })
   // A request that is not answered would be tried for ever.
   const lacking = new Set(volumes.filter(({ lack }) => lack !== undefined).map(({ claim }) => claim))
-  for (const { claim, volume } of subjectsIn(store)) if (lacking.has(claim)) await withdraw(client, volume, by)
+  for (const { claim, volume } of [...subjectsIn(store), ...folderSubjectsIn(store)])
+    if (lacking.has(claim)) await withdraw(client, volume, by)
   const saved = volumes.flatMap(({ claim, copy, lack }) =>
-    copy === undefined || lack !== undefined ? [] : [{ claim, at: copy.at, sizeBytes: copy.bytes }],
+    copy === undefined || lack !== undefined
+      ? []
+      : [{ claim, at: copy.at, sizeBytes: copy.bytes, isLive: copy.isLive }],
   )
   return {
     name,
@@ -71,6 +72,7 @@ export async function saveSingle(
     objects: head.objects,
     newest: head.newest,
     volumes: saved,
+    uncovered,
     lacks: lacksOf(volumes),
     images: head.images?.saved,
     imageLacks: imageLacksOf(images),

@@ -34,6 +34,7 @@ export interface Sealed {
   readonly withKeys: boolean
   /** What was saved of the volumes for this backup. */
   readonly volumes?: readonly BackupVolume[] | undefined
+  readonly omitted?: readonly string[] | undefined
   /** Saves the images that the backup's objects name. Without it they are only listed. */
   readonly saveImages?: ((images: ClusterImages, named: NamedImages) => Promise<BackupImages>) | undefined
 }
@@ -67,7 +68,7 @@ export async function takeBackup(parts: TakingParts, sealed?: Sealed): Promise<T
       (data.earlier === undefined ? undefined : openSealed(row.key, row.value, data.earlier))
     )
   }
-  const sealing = sealed === undefined ? undefined : { passphrase: sealed.passphrase, keys, volumes: sealed.volumes }
+  const sealing = sealed === undefined ? undefined : { ...sealed, keys }
   const images = parts.images === undefined ? undefined : await imagesOf(await parts.images(), rows, pace, sealed)
   const head = images === undefined ? about : { ...about, images: countsOf(images.list) }
   return { head, images, content: writeBackup(head, entriesOf(rows, open), sealing, () => pace.rest(), images) }

@@ -7,6 +7,7 @@ import {
   awaitedBy,
   copiesNamespace,
   isPlaceholder,
+  isToBeFilled,
   placeHolder,
   placeholderPrefix,
   placeSecretOf,
@@ -16,8 +17,10 @@ import {
   sourcesOf,
 } from '../../copies/api.ts'
 import { isBound } from '../../objects/volumes/matching.ts'
+import { folderUses } from '../folders/discovery.ts'
+import { folderVolumeName, storedObjects } from '../folders/volumes.ts'
 import { isOfBackup, scheduleAsker } from '../volumes/saving.ts'
-import { claimNamed, systemSecretsPrefix, volumesNamed } from './objects.ts'
+import { claimNamed, folderSubjectsIn, systemSecretsPrefix, volumesNamed } from './objects.ts'
 import { placeSecretPrefix } from './place-secrets.ts'
 import { type SavingParts, withdraw } from './saving-volumes.ts'
 
@@ -35,6 +38,18 @@ export async function tidyPlaceholders({ store, client }: SavingParts): Promise<
       .resource(persistentVolumes)
       .delete(placeholder.metadata.name ?? '')
       .catch(ifNotFound(undefined))
+  }
+}
+
+/** Removes the volumes of host folders that no project uses any more. The folders and their backups stay. */
+export async function tidyFolders({ store, client }: SavingParts): Promise<void> {
+  const volumes = folderSubjectsIn(store).map(({ volume }) => volume)
+  if (volumes.length === 0) return
+  const used = new Set(folderUses(storedObjects(store)).map(folderVolumeName))
+  for (const volume of new Set(volumes)) {
+    const { name = '' } = volume.metadata
+    if (used.has(name) || isToBeFilled(volume)) continue
+    await client.resource(persistentVolumes).delete(name).catch(ifNotFound(undefined))
   }
 }
 

@@ -17,7 +17,8 @@ import { scheduleNeedsPeers } from '../remote/errors.ts'
 import { targetFlags } from '../remote/flags.ts'
 import { sizeText } from '../sizes.ts'
 import { askDaemon, isRemote } from '../target.ts'
-import { type CliContext, defineVerb, type Flags } from '../verb.ts'
+import { type CliContext, defineVerb, type Flags, givenFlags } from '../verb.ts'
+import { selectData, selectionFlags } from './backups/selecting.ts'
 import { backUpWithVolumes, checkHoldsVolumes, imagesText } from './backups/with-volumes.ts'
 
 const backupFlags = [
@@ -29,6 +30,7 @@ const backupFlags = [
     '--volumes',
     'include local-path volumes and built or loaded images; implies --seal, and needs a quorum and a folder or bucket',
   ],
+  ...selectionFlags,
   ['--keys', "include the cluster's signing and encryption keys; implies --seal"],
   passphraseFlag,
   ...targetFlags,
@@ -127,14 +129,16 @@ async function schedule(context: CliContext, flags: BackupFlags, target: string,
   const place = await placeFields(context, target)
   const { to } = place
   if (isRemote(context, flags) && !isBucket(to) && flags.onPeers !== true) throw scheduleNeedsPeers.make({ folder: to })
-  const passphrase = await sealingOf(flags)
   const withVolumes = flags.volumes === true
+  const selection = withVolumes ? await selectData(context, flags) : undefined
+  const passphrase = await sealingOf(flags)
   const fields = {
     ...place,
     every,
     keep,
     ...(passphrase === undefined ? {} : { passphrase }),
     ...(withVolumes ? { volumes: true } : {}),
+    ...selection,
   }
   await askDaemon(context, flags, controlRoutes.scheduleBackups.request({ body: { fields } }))
   context.out(
@@ -171,6 +175,7 @@ async function schedule(context: CliContext, flags: BackupFlags, target: string,
       : `, with the data of ${first.volumes} ${first.volumes === 1 ? 'volume' : 'volumes'}`
   context.out(`${first.name} is there (${sizeText(first.sizeBytes ?? 0)})${data}`)
   if (!withVolumes) context.err('These backups lack volumes, and built or loaded images. --volumes includes them.')
+  if (first.uncovered !== undefined) context.err(`These backups lack ${first.uncovered}`)
   if (first.unthinned !== undefined) context.err(`Older backups stay: ${first.unthinned}`)
   if (passphrase === undefined)
     context.out('Only this cluster can decrypt its Secrets. To survive the loss of all nodes, add --seal')
@@ -187,17 +192,28 @@ export const backupVerb = defineVerb({
     'shoal backup',
     'shoal backup --seal home.backup',
     'shoal backup s3://backups/home --every 6h --keep 28 --volumes',
+    'shoal backup /mnt/usb --volumes --host-folders --exclude /srv/films',
     'shoal backup - | ssh nas "cat > home.backup"',
   ],
   run: async (context, [target = '.'], flags) => {
+    const [selecting] = givenFlags(flags, ['hostFolders', 'exclude', 'allowLive', 'dryRun'])
+    if (selecting !== undefined && flags.volumes !== true)
+      throw badArgument.make({ argument: selecting, expected: '--volumes as well' })
+    if (flags.dryRun === true) {
+      await selectData(context, flags)
+      return 0
+    }
     if (flags.every !== undefined) return schedule(context, flags, target, flags.every)
     if (flags.onPeers === true) throw badArgument.make({ argument: '--on-peers', expected: '--every as well' })
     if (target === '-' && process.stdout.isTTY)
       throw badArgument.make({ argument: '-', expected: 'output to a pipe or a file, not a terminal' })
-    if (flags.volumes === true) await checkHoldsVolumes(target)
+    if (flags.volumes === true) {
+      await checkHoldsVolumes(target)
+      const selection = await selectData(context, flags)
+      const passphrase = await sealingOf(flags)
+      return backUpWithVolumes(context, flags, target, { passphrase, keys: flags.keys === true, selection })
+    }
     const passphrase = await sealingOf(flags)
-    if (flags.volumes === true)
-      return backUpWithVolumes(context, flags, target, { passphrase, keys: flags.keys === true })
     const body = passphrase === undefined ? {} : { passphrase, keys: flags.keys === true }
     const passing = await Passing.begin(
       await askDaemon(context, flags, controlRoutes.backup.request({ body, timeoutMs: silenceMs })),

@@ -25,6 +25,7 @@ const restoreFlags = [
   ['--keys', "also restore the cluster's keys, so that kubeconfigs and tokens from before the backup keep working"],
   ['--without-secrets', 'skip Secrets that this cluster cannot decrypt'],
   ['--without-volumes', 'create empty volumes for claims whose data is missing from the backup'],
+  ['--node <old=new>', 'restore the host folders of a lost node on this node; repeatable', 'repeatable'],
   ['--yes', 'do not ask for confirmation before overwriting existing objects'],
   passphraseFlag,
   ...targetFlags,
@@ -32,7 +33,7 @@ const restoreFlags = [
 type RestoreFlags = Flags<typeof restoreFlags>
 
 /** The flags that a daemon of 0.2.0 would ignore. */
-const needsV2: readonly (keyof RestoreFlags)[] = []
+const needsV2: readonly (keyof RestoreFlags)[] = ['node']
 
 /** While it reads and writes, the daemon says nothing. */
 const silenceMs = 3_600_000
@@ -137,6 +138,7 @@ async function restore(
         'without-secrets': flags.withoutSecrets,
         'without-volumes': flags.withoutVolumes,
         newest: source?.isChosen,
+        nodes: flags.node?.join(','),
       },
       headers,
       ...(source === undefined ? { stream: process.stdin } : { openStream: source.open }),

@@ -17,6 +17,7 @@ import { classNameOf, homeOf, isBound } from '../../objects/volumes/matching.ts'
 import { volumeStatusOf } from '../../why/volumes/overview.ts'
 import { isSetAside } from '../../objects/volumes/set-aside.ts'
 import { noLocalVolume, noSuchClaim, volumePeerLives } from '../errors.ts'
+import { hostFolderOf } from '../../objects/volumes/host-folders.ts'
 import { type ControlRoutes } from '../control-server.ts'
 import { handling } from '../handlers.ts'
 
@@ -77,6 +78,8 @@ export async function claimsAt(client: Client, node: string): Promise<readonly s
   const here = volumes.items.filter((volume) => homeOf(volume) === node && lasts(volume))
   const nameOf = (volume: PersistentVolume): string => {
     const reference = volume.spec?.claimRef
+    const folder = hostFolderOf(volume)
+    if (folder !== undefined) return `${folder.path} (host folder)`
     if (isSetAside(volume)) return `${volume.metadata.name} (set aside)`
     return reference === undefined ? volume.metadata.name ?? '' : `${reference.namespace ?? ''}/${reference.name ?? ''}`
   }

@@ -13,6 +13,7 @@ import { recordAnnotation, recordOf } from '../model/record.ts'
 import { requestsOf } from '../model/requests.ts'
 import { type CopySettings, hookIn, settingNames, settingsIn, type WrittenSettings } from '../model/settings.ts'
 import { storedText } from '../model/stored.ts'
+import { hostFolderOf } from '../../objects/volumes/host-folders.ts'
 import { homeOf } from '../../objects/volumes/matching.ts'
 import { copiedAt } from '../../objects/volumes/snapshots.ts'
 import { hasCompressingRestic, hasOldRestic } from '../../programs/model/versions.ts'
@@ -97,6 +98,8 @@ function roundsOf(view: AssignmentView, settings: CopySettings, before: CopyAssi
  */
 function needsSources({ volume, nowMs }: AssignmentView, settings: CopySettings | undefined): boolean {
   if (isToBeFilled(volume)) return true
+  if (hostFolderOf(volume) !== undefined)
+    return recordOf(volume).repositories.every((one) => one.snapshots.length === 0)
   const filledMs = timeMs(volume.metadata.annotations?.[copiedAt]) ?? 0
   return settings !== undefined && (ownCopiesOf(volume).length === 0 || Math.abs(nowMs - filledMs) < keptSourcesMs)
 }
@@ -111,7 +114,8 @@ function annotating(volume: PersistentVolume, wanted: { readonly [name: string]:
 /** The next write for a volume. */
 export function planAssignment(view: AssignmentView): AssignmentPlan {
   const { volume, claim, storageClass, key } = view
-  if (!isOwnVolume(volume)) return { kind: 'nothing' }
+  const isFolder = hostFolderOf(volume) !== undefined
+  if (!isOwnVolume(volume) && !isFolder) return { kind: 'nothing' }
   const before = assignmentOf(volume)
   const isClaimed =
     claim !== undefined &&
@@ -119,14 +123,14 @@ export function planAssignment(view: AssignmentView): AssignmentPlan {
     claim.spec?.volumeName === volume.metadata.name
   const ofClass = storageClass === undefined ? before?.ofClass : classSettings(storageClass)
   // A claim that has it no more may come back, so its copies stay; but it takes none that could push them out.
-  if (!isClaimed)
+  if (!isClaimed && !isFolder)
     return annotating(
       volume,
       before === undefined
         ? {}
         : { [assignmentAnnotation]: storedText({ key: before.key, holders: [], ofClass, requests: [] }) },
     )
-  const settings = settingsIn(ofClass, claim.metadata.annotations)
+  const settings = settingsIn(ofClass, claim?.metadata.annotations)
   const requests = requestsOf(volume).filter(({ to }) => to !== homeOf(volume))
   const sources = needsSources(view, settings) ? {} : { [fillAnnotation]: null }
   // Copies that are turned off stay within reach while they are all that there is.
@@ -138,7 +142,7 @@ export function planAssignment(view: AssignmentView): AssignmentPlan {
   // A hook is for requested copies as well.
   const rounds =
     settings === undefined
-      ? { holders: [], hook: hookIn(ofClass, claim.metadata.annotations) }
+      ? { holders: [], hook: hookIn(ofClass, claim?.metadata.annotations) }
       : roundsOf(view, settings, before)
   const pinned = view.sources.filter(({ repository }) => keyOfRepository(repository) === key).map(({ id }) => id)
   const assignment: CopyAssignment = {

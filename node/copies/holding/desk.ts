@@ -1,8 +1,12 @@
 // Answers what other machines ask of the repositories that this one holds, and on a full peer also of those of other
 // holders, for guests. The kubelet's server has found out who asks.
+import { text } from 'node:stream/consumers'
 import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
 import type { CopyAddress } from '../model/copies.ts'
 import { keyOfRepository } from '../model/names.ts'
+import { surveyQuestionIn, surveyRoute } from '../model/folders.ts'
+import { jsonIn } from '../model/stored.ts'
+import { surveyPath } from '../folders/survey.ts'
 import { holderFull, repositoryRefused } from '../errors.ts'
 import { guestFileLeastBytes, guestSizeFactor, holderSilentMs } from '../limits.ts'
 import { fileKinds, type RepositoryFiles } from '../repository/files.ts'
@@ -13,6 +17,7 @@ import type { Holders } from './holders.ts'
 
 export interface DeskDeps {
   readonly self: string
+  readonly volumesDirectory: string
   readonly holders: Pick<Holders, 'filesOf'>
   /** As `Readers.read`. */
   readonly readers: { read(copy: CopyAddress, asker: string, signal: AbortSignal): Promise<string> }
@@ -50,10 +55,18 @@ export class Desk {
     const ended = new AbortController()
     exchange.response.once('close', () => ended.abort())
     try {
-      await this.#serve(asked, exchange, ended.signal)
+      if (asked.path === surveyRoute) await this.#survey(asked, exchange)
+      else await this.#serve(asked, exchange, ended.signal)
     } catch (error) {
       answerFailure(exchange, error)
     }
+  }
+
+  /** Neither a guest nor a user with access to kubelets may look at a node's folders. */
+  async #survey({ machine = '' }: Asked, { request, response }: Exchange): Promise<void> {
+    if (!this.#deps.isFullPeer(machine)) throw forbidden('only full peers may ask about host folders')
+    const question = surveyQuestionIn(jsonIn(await text(request)))
+    response.end(JSON.stringify(await surveyPath(question, this.#deps.volumesDirectory)))
   }
 
   async #serve({ machine, holder, path }: Asked, exchange: Exchange, signal: AbortSignal): Promise<void> {

@@ -7,6 +7,7 @@ import type { Client } from '../../client/client.ts'
 import { ifNotFound } from '../../client/errors.ts'
 import { secrets } from '../../client/resource-types.ts'
 import type { CopyAddress } from '../model/copies.ts'
+import type { Survey, SurveyQuestion } from '../model/folders.ts'
 import { copiesNamespace, placeSecretOf } from '../model/names.ts'
 import { holderFailed } from '../errors.ts'
 import type { RepositoryFiles } from '../repository/files.ts'
@@ -32,6 +33,8 @@ export interface HoldersDeps {
   /** As in `FolderFiles`. */
   readonly makeRoom: () => Promise<boolean>
 }
+
+const surveyTimeoutMs = 60_000
 
 const goneError = (node: string): Error => holderFailed.make({ reason: `${node} is gone` })
 
@@ -73,6 +76,11 @@ export class Holders {
   /** Asks another machine to read a copy, as `RemoteFiles.askToRead`. */
   askToRead(reader: string, { holder, repository, id }: CopyAddress, signal: AbortSignal): Promise<string | undefined> {
     return this.#through(reader, holder, signal).askToRead(repository, id)
+  }
+
+  /** Asks a node, which may be this one, about a host folder. Rejects with holderFailed. */
+  survey(node: string, question: SurveyQuestion): Promise<Survey> {
+    return this.#through(node, node, AbortSignal.timeout(surveyTimeoutMs)).survey(question)
   }
 
   /** Follows the members no more. */

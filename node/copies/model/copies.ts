@@ -50,12 +50,16 @@ const isFar = (copy: Copy): number => Number(placeSecretOf(copy.holder) !== unde
  * The copies that the volume's own rounds have made: whole ones first, of those the newest, of one instant those on
  * peers.
  */
-export function ownCopiesOf(volume: PersistentVolume): readonly Copy[] {
+function snapshotsOf(volume: PersistentVolume): readonly Copy[] {
   const copies = repositoriesOf(volume).flatMap(({ holder, name, snapshots, damage }) =>
     snapshots.map((snapshot) => ({ ...snapshot, holder, repository: name, damage })),
   )
   return copies.sort((a, b) => isDamaged(a) - isDamaged(b) || b.round - a.round || isFar(a) - isFar(b))
 }
+
+/** Those from which the volume can be recovered: they leave no files out. */
+export const ownCopiesOf = (volume: PersistentVolume): readonly Copy[] =>
+  snapshotsOf(volume).filter(({ isPartial }) => isPartial !== true)
 
 /**
  * All copies of a volume, in that order. One that came back has those that it was filled from, until it has its own.
@@ -74,13 +78,13 @@ export const newestCopy = (volume: PersistentVolume): Copy | undefined =>
  * is not there.
  */
 export function copyWithData(volume: PersistentVolume): Copy | undefined {
-  const [latest] = copiesOf(volume)
+  const [latest] = [...copiesOf(volume), ...snapshotsOf(volume)]
   return latest !== undefined && latest.bytes > 0 ? latest : undefined
 }
 
 /** The whole copies that answer a request; none while it waits. */
 export const answersTo = (volume: PersistentVolume, request: Pick<CopyRequest, 'by' | 'id'>): readonly Copy[] =>
-  ownCopiesOf(volume).filter(({ tags, damage }) => damage === undefined && tags?.includes(tagOf(request)) === true)
+  snapshotsOf(volume).filter(({ tags, damage }) => damage === undefined && tags?.includes(tagOf(request)) === true)
 
 /** Why the last attempt to bring a holder a copy failed, if it did. It is tried again. */
 export const failureAt = (volume: PersistentVolume, holder: string): CopyFailure | undefined =>

@@ -42,6 +42,9 @@ export function folderFillOf(volume: PersistentVolume): FolderFill {
   }
 }
 
+/** Where a node takes a `SurveyQuestion`, beside the repositories that it holds. */
+export const surveyRoute = 'host-folder'
+
 /** Asks a node about one of its paths. */
 export interface SurveyQuestion {
   readonly path: string

@@ -26,6 +26,10 @@ export interface Snapshot {
   readonly bytes: number
   /** The requests that it answers (`tagOf`). */
   readonly tags?: readonly string[] | undefined
+  /** It leaves files out, so it serves only the backup that asked for it. */
+  readonly isPartial?: boolean | undefined
+  /** Its files were read as they changed. */
+  readonly isLive?: boolean | undefined
 }
 
 /** The repository format that every supported restic reads. */
@@ -107,6 +111,8 @@ export function snapshotIn(value: Json): readonly Snapshot[] {
       at,
       bytes: numberIn(value, 'bytes') ?? 0,
       ...(tags.length === 0 ? {} : { tags }),
+      ...(isTrue(value, 'isPartial') ? { isPartial: true } : {}),
+      ...(isTrue(value, 'isLive') ? { isLive: true } : {}),
     },
   ]
 }

@@ -7,6 +7,7 @@ import { pipeline } from 'node:stream/promises'
 import { messageOf, ShoalError } from '../../base/errors.ts'
 import { listIn, numberIn, stringIn, stringsIn } from '../../objects/access.ts'
 import type { Json } from '../../objects/json.ts'
+import { type Survey, surveyIn, type SurveyQuestion, surveyRoute } from '../model/folders.ts'
 import { isRepositoryName } from '../model/names.ts'
 import { jsonIn } from '../model/stored.ts'
 import { upTo } from '../../platform/disk-room.ts'
@@ -90,6 +91,12 @@ export class RemoteFiles implements RepositoryFiles {
     const response = await this.#ask('POST', `${repository}/seed`)
     if (response.statusCode !== 400) await bodyOf(response)
     response.resume()
+  }
+
+  /** Asks the node about one of its host folders. */
+  async survey(question: SurveyQuestion): Promise<Survey> {
+    const content = Readable.from([Buffer.from(JSON.stringify(question))])
+    return surveyIn(jsonIn(await bodyOf(await this.#ask('POST', surveyRoute, {}, content))))
   }
 
   async #listing(path: string): Promise<Json> {

@@ -1,6 +1,11 @@
 // hostPath volumes: a path of the machine, checked or made as its type asks (Kubernetes documentation, hostPath).
+import type { Transport } from '../../client/types.ts'
+import type { Pod } from '../../objects/generated/core-v1.ts'
 import { isOfProject, oneOffLabel } from '../../objects/pods/projects.ts'
+import { dataPathsOf, isDataPath } from '../../objects/volumes/data-paths.ts'
+import { awaitedFolder } from '../../objects/volumes/host-folders.ts'
 import { pathFailed, volumeFailed } from '../errors.ts'
+import { readFolderVolumes } from '../objects-reader.ts'
 import { makeFile, makeFolders, typeOfPath, type PathType } from './guarded-paths.ts'
 import { recordMount, whyUnmounted } from './kept/presence.ts'
 import type { VolumeKind, VolumeKindDeps } from './types.ts'
@@ -33,8 +38,16 @@ export async function hostPath(volume: string, path: string, type: string | unde
   return path
 }
 
+/** A new Pod waits while its folder is restored. One that has run needs no API server to start again. */
+async function whyAwaited(transport: Transport, pod: Pod, path: string): Promise<string | undefined> {
+  const mayBeData = isDataPath(path) || dataPathsOf(pod.spec).includes(path)
+  if (!mayBeData || (pod.status?.phase ?? 'Pending') !== 'Pending') return undefined
+  const folder = awaitedFolder(await readFolderVolumes(transport), { node: pod.spec?.nodeName ?? '', path })
+  return folder === undefined ? undefined : `${folder.path} is being restored from a backup`
+}
+
 /** Makes the kind `hostPath`, of Pods and of persistent volumes. What lies there belongs to the machine: it stays, and keeps its owners. */
-export function hostPathKind({ folders }: VolumeKindDeps): VolumeKind {
+export function hostPathKind({ folders, transport, volumeTransport = transport }: VolumeKindDeps): VolumeKind {
   return {
     isReadOnly: false,
     serves: ({ volume, persistent }) => (persistent === undefined ? volume : persistent.spec)?.hostPath !== undefined,
@@ -43,7 +56,7 @@ export function hostPathKind({ folders }: VolumeKindDeps): VolumeKind {
       const path = source?.path ?? ''
       // Other Pods get what Kubernetes specifies, and can ask for the type Directory.
       const isDeployed = isOfProject(pod) || pod.metadata.labels?.[oneOffLabel] !== undefined
-      const reason = isDeployed ? await whyUnmounted(folders.volumesDirectory, path) : undefined
+      const reason = isDeployed ? await whyUnmounted(folders.volumesDirectory, path) ?? await whyAwaited(volumeTransport, pod, path) : undefined
       if (reason !== undefined) throw volumeFailed.make({ volume: volume.name, reason })
       await hostPath(volume.name, path, source?.type)
       if (isDeployed) await recordMount(folders.volumesDirectory, path)

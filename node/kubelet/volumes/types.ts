@@ -46,6 +46,8 @@ export interface VolumeKindDeps {
   readonly tokens: TokenKeeper
   /** For what a volume refers to and its Pod does not. */
   readonly transport: Transport
+  /** May list PersistentVolumes; `transport` if absent. */
+  readonly volumeTransport?: Transport | undefined
   /** For what a Pod is told though its volume is ready. */
   readonly recorder?: EventRecorder | undefined
   readonly folders: VolumeFolders

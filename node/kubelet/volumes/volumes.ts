@@ -35,6 +35,8 @@ export interface VolumeDeps {
   readonly copyWithData: CopyWithData
   readonly tokens: TokenKeeper
   readonly transport: Transport
+  /** May list PersistentVolumes; `transport` if absent. */
+  readonly volumeTransport?: Transport | undefined
   readonly clock: Pick<Clock, 'bootMs' | 'wallMs'>
   readonly metrics: Metrics
   readonly recorder?: EventRecorder | undefined

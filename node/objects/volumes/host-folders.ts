@@ -11,6 +11,9 @@ export const folderNamespacesAnnotation = 'shoal.dev/namespaces'
 /** No such driver runs, so the volume is never mounted. */
 const driver = 'folder.shoal.dev'
 
+/** An empty claim. It lies on one machine, and so holds those Pods there that keep data in paths of the machine. */
+export const machineClaim = 'machine'
+
 /** A folder or single file of a node. */
 export interface HostFolder {
   readonly node: string

@@ -2,6 +2,7 @@
 // saves the file too.
 import { isBackupName } from '../../../backup/places/names.ts'
 import { isBucket } from '../../../backup/places/place.ts'
+import type { SelectionFields } from '../../../backup/volumes/selection.ts'
 import type { SavedReport } from '../../../base/control.ts'
 import { controlRoutes } from '../../../control/routes.ts'
 import { isFolder } from '../../backup-places.ts'
@@ -20,7 +21,7 @@ export const imagesText = (count: number): string => `${count} built or loaded $
 
 /** What the backup has, and what it lacks. */
 export function describeWithVolumes(
-  { name, sizeBytes, objects, newest, volumes, lacks, images = 0, imageLacks = [] }: SavedReport,
+  { name, sizeBytes, objects, newest, volumes, lacks, uncovered, images = 0, imageLacks = [] }: SavedReport,
   to: string,
 ): readonly string[] {
   const missing = [
@@ -30,10 +31,12 @@ export function describeWithVolumes(
   return [
     `${objects} ${objects === 1 ? 'object' : 'objects'} as of ${newest} are in ${name} in ${to} (${sizeText(sizeBytes)})`,
     ...volumes.map((volume) => `  with the data of ${volume.claim} as of ${volume.at} (${sizeText(volume.sizeBytes)})`),
+    ...volumes.filter(({ isLive }) => isLive).map(({ claim }) => `  ${claim} was read live, not at one instant`),
     ...lacks.map((lack) => `  WITHOUT the data of ${lack}`),
+    ...(uncovered === undefined ? [] : [`  WITHOUT ${uncovered}`]),
     ...(images === 0 ? [] : [`  with ${imagesText(images)}`]),
     ...imageLacks.map((lack) => `  WITHOUT ${lack}`),
-    ...(volumes.length + lacks.length === 0
+    ...(volumes.length + lacks.length === 0 && uncovered === undefined
       ? ['No claim has a volume of local-path, so there is no data to save.']
       : []),
     missing.length === 0
@@ -59,11 +62,15 @@ export async function backUpWithVolumes(
   context: CliContext,
   flags: TargetFlags,
   target: string,
-  sealing: { readonly passphrase: string | undefined; readonly keys: boolean },
+  options: {
+    readonly passphrase: string | undefined
+    readonly keys: boolean
+    readonly selection?: SelectionFields | undefined
+  },
 ): Promise<number> {
   const cluster = async (): Promise<string> => (await askDaemon(context, flags, controlRoutes.status.request())).cluster
   return withSharedPlace(context, flags, { address: target, isWritable: true, cluster }, async ({ fields, name }) => {
-    const body = { fields, ...sealing }
+    const body = { fields, ...options }
     const request = controlRoutes.backupWithVolumes.request({ body, timeoutMs: silenceMs })
     const report = await askWithPlace(context, flags, request)
     for (const line of describeWithVolumes(report, name)) context.out(line)

@@ -1,4 +1,4 @@
-// Folders of the machines in which services keep data. They have no copies and no backup, and other projects can reach
+// Folders of the machines in which services keep data. They have no copies, and other projects can reach
 // them: this file says so, and mounts the volume that `x-shoal.volume` puts in the place of one.
 import { basename, relative } from 'node:path'
 import { isWithin } from '../../compose/disk.ts'
@@ -87,7 +87,7 @@ function warnOfNoBackup(
   const looksLikeFile = /[^/]\.(conf|cfg|ini|json|ya?ml|toml|xml|env|pem|key|crt|db|sqlite3?|sock)$/.test(folder)
   const canBecomeVolume = service.deploy.mode !== 'global' && !looksLikeFile && machinePath(folder).isLasting
   const offer = canBecomeVolume ? `. To make it a volume with its data, write: ${line}` : ''
-  findings.warn(origin, `${folder} has no copy and is in no backup${offer}`)
+  findings.warn(origin, `${folder} has no copy and is in no backup without --host-folders${offer}`)
 }
 
 /** Checks the folders of machines and NFS servers that a service mounts. */

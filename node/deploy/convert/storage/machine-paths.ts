@@ -2,8 +2,7 @@
 import { isDatabaseFolder, isSystemPath } from '../../../objects/volumes/writers.ts'
 import type { OtherBacking } from './types.ts'
 
-/** An empty claim. It lies on one machine, and so holds those Pods there that keep data in paths of the machine. */
-export const machineClaim = 'machine'
+export { machineClaim } from '../../../objects/volumes/host-folders.ts'
 
 /** Whether a folder that is mounted at `target` has a service's data. A database may lie under /run/media or /tmp. */
 export const holdsData = (folder: string, target: string): boolean => !isSystemPath(folder) || isDatabaseFolder(target)

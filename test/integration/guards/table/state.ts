@@ -110,6 +110,14 @@ export const stateGuards: readonly Guard<NodeBench>[] = [
   },
   {
     command: 'backup',
+    args: `folders --volumes --host-folders ${sealed}`,
+    role,
+    routes: ['POST /backup/sources'],
+    effect: 'measures and saves host folders',
+    arrange: anyBackupIn('folders'),
+  },
+  {
+    command: 'backup',
     args: `keys ${sealed}`,
     role: 'owner',
     needs: ['--keys'],

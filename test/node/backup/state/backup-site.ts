@@ -50,6 +50,12 @@ export class BackupSite {
     await this.#agreed.commit({ conditions: [], writes })
   }
 
+  /** Writes objects of any kind into the state, by key. */
+  async store(objects: { readonly [key: string]: object | number }): Promise<void> {
+    const writes = Object.entries(objects).map(([key, object]) => putJson(key, object))
+    await this.#agreed.commit({ conditions: [], writes })
+  }
+
   /** Puts the file of a snapshot into the place. */
   async hold({ repository, id }: Pick<Copy, 'repository' | 'id'>): Promise<void> {
     await this.place.save(`${repositoriesFolder}/${repository}/snapshots/${id}`, Readable.from([]))

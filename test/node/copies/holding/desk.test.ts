@@ -110,6 +110,7 @@ describe('copies / holding / desk', () => {
       const readers = { read: async ({ id }: { readonly id: string }) => `${self} has tried ${id}` }
       const seeder = { seed: async () => undefined }
       const desk = new Desk({
+        volumesDirectory: '/none/volumes',
         self,
         readers,
         seeder,
@@ -135,6 +136,13 @@ describe('copies / holding / desk', () => {
     for (const holders of machines.values()) holders.close()
     for (const server of servers.values()) server.close().closeAllConnections()
     rmSync(directory, { recursive: true })
+  })
+
+  it('tells only full peers about host folders', async () => {
+    const ask = (asker: string) =>
+      required(machines.get(asker), asker).survey('full', { path: join(directory, 'none'), exclude: [] })
+    equal((await ask('other')).kind, 'missing')
+    await rejects(ask('guest'), /only full peers/)
   })
 
   it('saves, lists, reads in part and removes the files of a full peer, on a guest too', async () => {

@@ -24,6 +24,7 @@ describe('copies / holding / rights', () => {
   let desk: Desk
   const deskOf = (self: string): Desk =>
     new Desk({
+      volumesDirectory: '/none/volumes',
       self,
       holders: { filesOf: async () => holder },
       readers: { read: async () => '' },

@@ -40,7 +40,7 @@ describe('deploy / convert / host folders', () => {
   it('guards a database in a folder of the system too, but offers no volume for it', () => {
     const postgres = service('postgres', '/run/media/disk/db:/var/lib/postgresql/data')
     throws(() => beside(postgres, postgres), /runs the same program/)
-    match(beside(redis, postgres), /is in no backup$/m)
+    match(beside(redis, postgres), /is in no backup without --host-folders$/m)
     const moved = converted(postgres.replace('/run/media', '/mnt')).conversion
     match(storageChanges(moved, objectsOf(postgres)).join(), /in place of \/run\/media/)
   })
