@@ -18,7 +18,6 @@ import {
   requestsOf,
   sourcesOf,
 } from '../../copies/api.ts'
-import { hostFolderOf } from '../../objects/volumes/host-folders.ts'
 import { homeOf } from '../../objects/volumes/matching.ts'
 import type { StateReader } from '../../store/types.ts'
 import type { BackupVolume } from '../file/types.ts'
@@ -190,9 +189,8 @@ async function asSaved(place: Place, { volume, standing }: Outcome): Promise<Omi
         : 'its copy takes longer, and goes on'
   for (const copy of [...copiesOf(volume), ...sourcesOf(volume)]) {
     if (placeSecretOf(copy.holder) === undefined || !(await hasSnapshot(place, copy))) continue
-    // One that is still being filled from this very copy has nothing newer. A host folder may have.
-    const isCurrent = isToBeFilled(volume) && hostFolderOf(volume) === undefined
-    return isCurrent ? { copy: named(copy) } : { copy: named(copy), lack }
+    // One that is still being filled from this very copy has nothing newer.
+    return isToBeFilled(volume) ? { copy: named(copy) } : { copy: named(copy), lack }
   }
   return { lack }
 }

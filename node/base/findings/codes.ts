@@ -155,6 +155,7 @@ export const findingCodes = {
     'backup-failed': 'The last scheduled backup failed.',
     'backup-overdue': 'The newest scheduled backup is too old.',
     'backup-incomplete': 'The newest backup lacks volumes or images.',
+    'backup-lacks-folders': 'The backup schedule neither includes nor excludes some host folders.',
     'backup-trial-failed': 'The trial restore of a backup failed.',
   },
   'Single points of failure': {

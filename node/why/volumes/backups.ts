@@ -1,7 +1,7 @@
 // Explains scheduled backups that failed, are overdue, or could not be restored on trial. Pure.
 import { type BackupReport, isOverdue, reportLabel, reportLease, reportOf } from '../../backup/model/report.ts'
 import type { FindingCode } from '../../base/findings/codes.ts'
-import { about, broken } from '../../base/findings/finding.ts'
+import { about, broken, warning } from '../../base/findings/finding.ts'
 import { outputMarks } from '../../base/findings/output-marks.ts'
 import { ageWords, confirmedFailure } from '../../copies/api.ts'
 import type { Answer, Cause } from '../answer.ts'
@@ -43,6 +43,13 @@ function savingCause(report: BackupReport, nowMs: number): Cause | undefined {
   return { ...broken('backup-incomplete', 'The newest backup lacks volumes or images', remedy), figures: [lacking] }
 }
 
+function foldersCause({ uncovered }: BackupReport): Cause | undefined {
+  if (uncovered === undefined) return undefined
+  const remedy = `Run ${scheduleCommand} again with --volumes --host-folders, or with --exclude for each folder.`
+  const cause = warning('backup-lacks-folders', 'Scheduled backups lack the host folders of projects', remedy)
+  return about('host folders', { ...cause, figures: [uncovered] })
+}
+
 function trialCause({ trial }: BackupReport): Cause | undefined {
   const failure = confirmedFailure(trial)
   if (failure === undefined) return undefined
@@ -62,6 +69,8 @@ export function whyBackups(world: World): readonly Answer[] {
   if (!world.surveys(namespace)) return []
   const report = reportOf(world.marked(leases, namespace, reportLabel)?.find(({ metadata }) => metadata.name === name))
   if (report === undefined) return []
-  const causes = [savingCause(report, world.nowMs), trialCause(report)].filter((cause) => cause !== undefined)
+  const causes = [savingCause(report, world.nowMs), foldersCause(report), trialCause(report)].filter(
+    (cause) => cause !== undefined,
+  )
   return [{ subject: { kind: { ...kinds.secrets, kind: 'Backup' }, namespace, name }, causes, well: '' }]
 }

@@ -41,17 +41,19 @@ describe('backup / file / damage', () => {
     const volumes = [
       { claim: 'a/b', lack: 'gone' },
       { claim: 'a/c', copy, lack: 'late' },
+      { claim: 'a/n:/srv', copy, lack: 'late', exclude: ['/x'] },
     ]
+    const omitted = ['a/n:/films']
     const counts = { volumes: { saved: 0, lacking: 2 } }
     const lines = [
       { keys },
       ...volumes.map((volume) => ({ volume })),
       entry,
       { key: '/b', revision: 1, encrypted: 'AA==' },
-      { end: { objects: 2 } },
+      { end: { objects: 2, omitted } },
     ]
     const { entries, ...rest } = await read([headOf(counts, '2'), marked(packed(...lines))])
-    deepEqual(rest, { head: { ...about, ...counts }, keys, volumes })
+    deepEqual(rest, { head: { ...about, ...counts }, keys, volumes, omitted })
     deepEqual(
       entries.map(({ object, encrypted }) => [object, encrypted]),
       [

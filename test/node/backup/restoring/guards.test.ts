@@ -166,6 +166,7 @@ describe('backup / restoring / guards', () => {
       ['discovery.k8s.io/endpointslices/default/kubernetes', {}],
       ['networking.k8s.io/servicecidrs/more', {}],
       ['networking.k8s.io/ipaddresses/a', {}],
+      ['core/persistentvolumes/folder-1', { metadata: { labels: { 'shoal.dev/host-folder': 'true' } } }, 'cluster'],
       ['batch/jobs/shop/task', {}],
       ['batch/jobs/shop/web-run', { metadata: { labels: { 'shoal.dev/one-off': 'web' } } }, 'ended'],
     ] as const) {

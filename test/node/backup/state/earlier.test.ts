@@ -67,6 +67,14 @@ describe('backup / state / earlier', () => {
     deepEqual([carried?.copy?.id, carried?.lack, untouched], [copyOf(2).id, lacking.lack, other])
   })
 
+  it('carries over the copy of a host folder with what it leaves out', async () => {
+    const folder = { claim: 'default/a:/srv', copy: copyOf(1), exclude: ['/cache'] }
+    await site.hold(folder.copy)
+    await save(1, folder)
+    const carried = await withEarlierCopies(series, site.parts.store, [{ claim: folder.claim, lack: 'late' }])
+    deepEqual(carried, [{ ...folder, lack: 'late' }])
+  })
+
   it('keeps the last backup with a lacking volume, and later ones that cannot be read', async () => {
     for (const name of [nameOf(1), nameOf(4), `${clusterPrefix(cluster)}notes`]) await saveDamaged(name)
     for (const day of [2, 3]) await save(day, { claim, copy: copyOf(day) })

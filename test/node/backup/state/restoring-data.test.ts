@@ -8,9 +8,12 @@ import { isForData, RestoredData } from '../../../../node/backup/state/restoring
 import { bucketHolder, keySecretName, placeHolder } from '../../../../node/copies/model/names.ts'
 import { placeholderFor, restoringFrom } from '../../../../node/copies/model/restoring.ts'
 import type { JsonObject } from '../../../../node/objects/json.ts'
+import { hostFoldersLevel } from '../../../../protocol/base/levels.ts'
+import { featureLevelKey } from '../../../../protocol/state/rows.ts'
+import { project } from '../folders/fixtures.ts'
 import { BackupSite } from './backup-site.ts'
-import { makeSnapshot, testKey } from '../../../support/copies/fixtures.ts'
-import { makeClaim, makeUser } from '../../../support/volumes/volume-fixtures.ts'
+import { copiedVolume, makeSnapshot, testKey } from '../../../support/copies/fixtures.ts'
+import { makeClaim, makeNode, makeUser } from '../../../support/volumes/volume-fixtures.ts'
 
 const claimKey = '/registry/core/persistentvolumeclaims/default/data'
 const secretKey = (name: string): string => `/registry/core/secrets/kube-system/${name}`
@@ -84,6 +87,17 @@ describe('backup / state / restoring data', () => {
       [keys, site.api.all('/api/v1/secrets').map(({ metadata }) => metadata.name)],
       [[keyKey, claimKey], [placeName()]],
     )
+  })
+
+  it('brings the key of a host folder, and keeps claims on its node', async () => {
+    await site.store({ [featureLevelKey]: hostFoldersLevel })
+    await site.add('nodes', makeNode('a'))
+    const objects = { ...project('default', ['/srv']), '/registry/core/persistentvolumes/v': copiedVolume({}) }
+    const folder = { claim: 'default/a:/srv', copy }
+    const { keys, filled } = await restore(objects, [folder])
+    deepEqual([keys[0], filled], [keyKey, [folder.claim]])
+    const found = (await restore(objects, [folder, { claim: 'default/data', copy }])).data.of(claimKey)
+    equal(found !== undefined && 'copy' in found && found.node, 'a')
   })
 
   it('fills a claim at once if no Pod will ask for it', async () => {

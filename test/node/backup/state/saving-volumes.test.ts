@@ -2,6 +2,9 @@
 import { deepEqual, ok, rejects } from 'node:assert/strict'
 import { volumesLookMs } from '../../../../node/backup/state/limits.ts'
 import { saveVolumes } from '../../../../node/backup/state/saving-volumes.ts'
+import { folderVolumeName } from '../../../../node/backup/folders/volumes.ts'
+import { selectionIn } from '../../../../node/backup/volumes/selection.ts'
+import { folderVolume } from '../../../../node/objects/volumes/host-folders.ts'
 import { lacksOf, subjectOf } from '../../../../node/backup/volumes/saving.ts'
 import type { Clock } from '../../../../node/base/clock.ts'
 import type { PersistentVolume } from '../../../../node/objects/generated/core-v1.ts'
@@ -71,6 +74,58 @@ describe('backup / state / saving volumes', () => {
   }
   const answered = (tags: readonly string[]): Partial<CopyRecord> => ({
     repositories: [makeRepository(bucketHolder, [earlier, makeSnapshot(2, undefined, { tags })])],
+  })
+
+  describe('with a selection', () => {
+    const orderWith = (exclude: string) => ({
+      by: 'backup',
+      to: bucketHolder,
+      patienceMs: 0,
+      timeoutMs: 0,
+      selection: selectionIn({ exclude }),
+    })
+    const requestOn = (name: string) =>
+      requestsOf(site.api.get(`/api/v1/persistentvolumes/${name}`) ?? makeVolume(name)).find(
+        ({ by }) => by === 'backup',
+      )
+    const folderOf = (node: string, path: string, ...namespaces: readonly string[]) => ({
+      node,
+      path,
+      namespaces,
+      exclude: [],
+      survey: undefined,
+    })
+
+    it('asks for one instant of the projects that share a folder, and names each folder', async () => {
+      const folders = [folderOf('a', '/b', 'blog'), folderOf('a', '/s', 'blog', 'default'), folderOf('b', '/b', 'blog')]
+      const volumes = [volumeWith({}), ...folders.map((folder) => folderVolume(folderVolumeName(folder), folder))]
+      await site.add('persistentvolumes', ...volumes)
+      const unseen = folderOf('a', '/x', 'x')
+      const saved = await saveVolumes(site.parts, site.place, orderWith('*.tmp'), [...folders, unseen])
+      deepEqual(
+        saved.map((one) => one.claim),
+        ['default/data', 'blog/a:/b', 'blog/a:/s', 'default/a:/s', 'blog/b:/b', 'x/a:/x'],
+      )
+      deepEqual(
+        volumes.map(({ metadata }) => requestOn(metadata.name ?? '')?.together),
+        [3, 3, 3, 1],
+      )
+      deepEqual([requestOn('v')?.exclude, saved[0]?.exclude, saved[1]?.exclude], [['*.tmp'], ['*.tmp'], undefined])
+      ok(site.api.get(`/api/v1/persistentvolumes/${folderVolumeName(unseen)}`))
+    })
+
+    it('ends the upload of a volume that is left out, but keeps an answered request', async () => {
+      const annotations = requesting({ by: 'backup', id: '1' })
+      await site.add('persistentvolumes', copied, copiedVolume({ name: 'large', annotations }), makeVolume('other'))
+      deepEqual(await saveVolumes(site.parts, site.place, orderWith('default/*')), [])
+      deepEqual([requestOn('v')?.id, requestOn('large'), site.api.writes.length], ['earlier', undefined, 1])
+    })
+
+    it('never leaves an included volume without a request, which would cost its key', async () => {
+      await site.add('persistentvolumes', volumeWith({}, requesting({ by: 'backup', id: '1' })))
+      await saveVolumes(site.parts, site.place, orderWith(''))
+      deepEqual(site.api.writes.length, 1)
+    })
   })
 
   describe('while the peer is there', () => {

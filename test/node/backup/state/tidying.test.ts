@@ -1,13 +1,15 @@
 // What backups and restores leave in the cluster is removed only when nothing needs it.
 import { deepEqual } from 'node:assert/strict'
-import { tidyPlaceholders, tidyPlaces, tidyRequests } from '../../../../node/backup/state/tidying.ts'
+import { tidyFolders, tidyPlaceholders, tidyPlaces, tidyRequests } from '../../../../node/backup/state/tidying.ts'
 import type { PersistentVolume } from '../../../../node/objects/generated/core-v1.ts'
 import { bindCompleted } from '../../../../node/objects/volumes/annotations.ts'
 import { placeHolder } from '../../../../node/copies/model/names.ts'
 import { requesting, requestsOf } from '../../../../node/copies/model/requests.ts'
 import { placeholderFor, restoringFrom } from '../../../../node/copies/model/restoring.ts'
+import { orderFill, saveFolderVolume } from '../../../../node/backup/folders/volumes.ts'
+import { project } from '../folders/fixtures.ts'
 import { BackupSite } from './backup-site.ts'
-import { copiedVolume } from '../../../support/copies/fixtures.ts'
+import { copiedVolume, makeSnapshot } from '../../../support/copies/fixtures.ts'
 import { makeClaim, makeVolume } from '../../../support/volumes/volume-fixtures.ts'
 
 describe('backup / state / tidying', () => {
@@ -20,6 +22,21 @@ describe('backup / state / tidying', () => {
   const secret = (name: string) => ({ metadata: { namespace: 'kube-system', name } })
   beforeEach(() => void (site = new BackupSite()))
   afterEach(() => site.remove())
+
+  it('keeps the volume of a host folder that is used or being restored', async () => {
+    const { client } = site.parts
+    const at = (path: string) => ({ node: 'a', path, namespaces: ['shop'] })
+    const copy = { ...makeSnapshot(1), holder: 'h', repository: 'r' }
+    const kept = [
+      await saveFolderVolume(client, at('/used')),
+      await orderFill(client, at('/new'), copy, { id: '1', mode: 'if-empty', exclude: [] }),
+    ]
+    await saveFolderVolume(client, at('/old'))
+    await site.store(project('shop', ['/used']))
+    await site.catchUp()
+    await tidyFolders(site.parts)
+    deepEqual(names('persistentvolumes'), kept.sort())
+  })
 
   it('keeps the placeholder of a claim that still waits for its data', async () => {
     const claimOf = (name: string, annotations = {}) =>
