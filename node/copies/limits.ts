@@ -7,6 +7,13 @@ const dayMs = 86_400_000
 export const roundsAtOnce = 3
 /** So many of them may bring a holder its first copy, which can take hours. */
 export const firstRoundsAtOnce = roundsAtOnce - 1
+/** So many volumes of a project share one instant. Each has two small processes meanwhile. */
+export const maxVolumesPerInstant = 16
+/** So many of them run restic at a time. */
+export const groupTurns = 2
+/** A volume waits so long for a backup's requests to reach the others of its project, and looks so often. */
+export const companionPatienceMs = 30_000
+export const companionLookMs = 1_000
 /** More volumes than this that wait at once are looked at when the others are done. */
 export const roundsCapacity = 10_000
 /**

@@ -36,9 +36,7 @@ export function checkFoldersLevel(store: StateReader): void {
 
 /** The same, unless the selection needs neither. */
 export function checkSelectionLevel(store: StateReader, selection: Selection): void {
-  // Rounds do not read host folders and exclusions yet.
-  if (!isDefaultSelection(selection))
-    throw volumesTooEarly.make({ level: agreedLevel(store), needed: hostFoldersLevel + 1 })
+  if (!isDefaultSelection(selection)) checkFoldersLevel(store)
 }
 
 /** Undefined if the node cannot tell. The copy or restore that follows reports the cause. */

@@ -30,6 +30,19 @@ export function memoryFiles(): RepositoryFiles {
   }
 }
 
+/** Reads a file into memory. Rejects with copyDamaged. */
+export async function readSmallFile(
+  files: RepositoryFiles,
+  repository: string,
+  file: FileName,
+  maxBytes = smallFileMaxBytes,
+): Promise<Buffer> {
+  const damaged = (): Error => copyDamaged.make({ reason: `the file ${pathOf(file)} is missing or too large` })
+  const stream = await files.read(repository, file)
+  if (stream === undefined) throw damaged()
+  return buffer(upTo(maxBytes, damaged)(stream))
+}
+
 /** Copies a config or key file. Rejects with copyDamaged. */
 export async function transferFile(
   from: RepositoryFiles,
@@ -37,10 +50,7 @@ export async function transferFile(
   repository: string,
   file: FileName,
 ): Promise<void> {
-  const damaged = (): Error => copyDamaged.make({ reason: `the file ${pathOf(file)} is missing or too large` })
-  const stream = await from.read(repository, file)
-  if (stream === undefined) throw damaged()
-  const content = await buffer(upTo(smallFileMaxBytes, damaged)(stream))
+  const content = await readSmallFile(from, repository, file)
   await to.save(repository, file, Readable.from([content]), content.length)
 }
 

@@ -25,7 +25,8 @@ const minHoleBytes = 2 ** 20
 const maxSparseFiles = 5000
 const blockBytes = 512
 
-interface FileNotes {
+/** The files that need a repair, by paths that begin with the name of the snapshot's folder. */
+export interface FileNotes {
   readonly links: { readonly path: string; readonly target: string }[]
   readonly sparse: { readonly path: string; readonly holeBytes: number }[]
 }
@@ -48,11 +49,12 @@ async function* candidatesIn(folder: string): AsyncGenerator<readonly string[]> 
   }
 }
 
-async function notesOf(folder: string, signal: AbortSignal): Promise<FileNotes> {
+/** The notes for a snapshot of this folder, whose path is absolute. */
+export async function notesOf(folder: string, signal: AbortSignal): Promise<FileNotes> {
   const { links, sparse }: FileNotes = { links: [], sparse: [] }
   for await (const [kind, name, detail = ''] of candidatesIn(folder)) {
     signal.throwIfAborted()
-    const path = `${basename(folder)}/${name}`
+    const path = name === '' ? basename(folder) : `${basename(folder)}/${name}`
     if (kind === 'file') {
       const [sizeBytes = 0, blocks = 0] = detail.split(' ').map(Number)
       const holeBytes = sizeBytes - blocks * blockBytes
@@ -62,9 +64,12 @@ async function notesOf(folder: string, signal: AbortSignal): Promise<FileNotes> 
   return { links, sparse: sparse.sort((a, b) => b.holeBytes - a.holeBytes).slice(0, maxSparseFiles) }
 }
 
-/** The tags for a snapshot of this folder, whose path is absolute; mostly none. Rejects with notCopied. */
-export async function noteFiles(folder: string, signal: AbortSignal): Promise<readonly string[]> {
-  const notes = await notesOf(folder, signal)
+/** The tags for a snapshot of this folder. Rejects with notCopied. */
+export const noteFiles = async (folder: string, signal: AbortSignal): Promise<readonly string[]> =>
+  tagsOf(await notesOf(folder, signal))
+
+/** The notes as tags; mostly none. Throws notCopied. */
+export function tagsOf(notes: FileNotes): readonly string[] {
   const [first] = [...notes.links, ...notes.sparse]
   if (first === undefined) return []
   const json = Buffer.from(JSON.stringify(notes))

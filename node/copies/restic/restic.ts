@@ -17,6 +17,7 @@ import { configFile, type RepositoryFiles } from '../repository/files.ts'
 import { memoryFiles, transferFile, transferKeys } from '../repository/memory-files.ts'
 import { noteFiles, repairFiles } from './file-notes.ts'
 import { openGateway } from './gateway.ts'
+import { excludeOptions, unreadPaths } from './paths.ts'
 
 /** A repository, and what opens it. */
 export interface ResticAccess {
@@ -47,9 +48,9 @@ const notStarted = 126
 const notFound = 127
 const firstBySignal = 128
 /** So much of a snapshot's id is kept. */
-const idChars = 12
+export const idChars = 12
 /** It dies with the daemon, and is the first to be ended if memory runs out. */
-const expendable = ['--pdeathsig', 'KILL', 'choom', '-n', '1000', '--']
+export const expendable = ['--pdeathsig', 'KILL', 'choom', '-n', '1000', '--']
 /** It comes last for processor and disk, without starving. */
 const behind = ['nice', '-n', '19', 'ionice', '-t', '-c', '2', '-n', '7']
 /** A trial restore reads everything from the holder, and takes no disk space. */
@@ -60,6 +61,22 @@ const damageWords = /ciphertext verification failed|invalid (data|hash)|not foun
 /** How much of a snapshot a trial restore has verified within its limits. */
 export type Extracted = 'all' | 'part' | 'nothing'
 
+/** A snapshot, and the size of its files. */
+export interface SavedSnapshot {
+  readonly id: string
+  readonly bytes: number
+}
+
+/** How a folder is saved. */
+export interface BackupOptions {
+  /** Only files that differ from this snapshot are read. */
+  readonly parent: string | undefined
+  /** Patterns as in objects/volumes/exclusions.ts. */
+  readonly exclude?: readonly string[] | undefined
+  /** Gets each path that cannot be read, as `unreadPaths` has it. Without it, such a path is a failure. */
+  readonly onUnread?: (path: string) => void
+}
+
 /** Each function rejects with holderFailed, holderFull, copyDamaged or resticFailed. */
 export class Restic {
   readonly #access: ResticAccess
@@ -68,6 +85,11 @@ export class Restic {
 
   constructor(access: ResticAccess) {
     this.#access = access
+  }
+
+  /** What it was opened with. */
+  get access(): ResticAccess {
+    return this.#access
   }
 
   /** Makes the repository, by default in the format that every supported restic reads. */
@@ -107,16 +129,38 @@ export class Restic {
   async backup(
     { folder, atMs }: { readonly folder: string; readonly atMs: number },
     parent: string | undefined,
-  ): Promise<{ readonly id: string; readonly bytes: number }> {
-    // Without a parent restic would choose one by its time, and a clock may have been wrong.
-    const since = parent === undefined ? ['--force'] : ['--parent', checked(parent)]
+    exclude?: readonly string[],
+  ): Promise<SavedSnapshot> {
     const time = timestamp(atMs).replace('T', ' ').replace('Z', '')
     const tags = (await noteFiles(folder, this.#access.signal)).map((tag) => `--tag=${tag}`)
-    const output = await this.run(
-      ['backup', '--json', '--quiet', '--host', 'shoal', '--time', time, ...since, ...tags, '--', basename(folder)],
-      dirname(folder),
+    return this.save(folder, { parent, exclude }, ['--time', time, ...tags])
+  }
+
+  /** The run of `restic backup` itself. */
+  async save(
+    folder: string,
+    { parent, exclude = [], onUnread }: BackupOptions,
+    more: readonly string[] = [],
+  ): Promise<SavedSnapshot> {
+    // Without a parent restic would choose one by its time, and a clock may have been wrong.
+    const since = parent === undefined ? ['--force'] : ['--parent', checked(parent)]
+    const options = ['--json', '--quiet', '--host', 'shoal', ...since, ...excludeOptions(folder, exclude), ...more]
+    const acceptsIncomplete = (stderr: string): boolean => {
+      const paths = unreadPaths(folder, stderr)
+      for (const path of paths) onUnread?.(path)
+      return onUnread !== undefined && paths.length > 0
+    }
+    const variables = {
       // Old versions report their progress 60 times a second in spite of --quiet, which would fill the daemon's memory.
-      { RESTIC_PROGRESS_FPS: '1' },
+      RESTIC_PROGRESS_FPS: '1',
+      // Patterns and messages have the path as it is given here, also if it leads through a link.
+      PWD: dirname(folder),
+    }
+    const output = await this.run(
+      ['backup', ...options, '--', basename(folder)],
+      dirname(folder),
+      variables,
+      acceptsIncomplete,
     )
     const summary = output
       .split('\n')
@@ -235,6 +279,7 @@ export class Restic {
     args: readonly string[],
     cwd?: string,
     variables: { readonly [name: string]: string } = {},
+    acceptsIncomplete = (_stderr: string) => false,
   ): Promise<string> {
     const { files, repository, password, cacheDirectory, signal, onOutput, input = '' } = this.#access
     // Always the same, so that what a killed daemon has left there goes with the next run.
@@ -260,6 +305,7 @@ export class Restic {
       })
       signal.throwIfAborted()
       if (gateway.failed.aborted) throw asHolderFailure(gateway.failed.reason)
+      if (status === incomplete && acceptsIncomplete(stderr)) return stdout
       if (status !== 0) throw resticFailed.make({ status, reason: reasonOf(status, stderr) })
       return stdout
     } finally {
@@ -278,7 +324,8 @@ function checked(id: string): string {
   return id
 }
 
-const asHolderFailure = (error: unknown): Error =>
+/** What a holder's files have rejected with, as a typed error. */
+export const asHolderFailure = (error: unknown): Error =>
   error instanceof ShoalError ? error : holderFailed.make({ reason: messageOf(error) }, error)
 
 /** Whether a run has failed for want of something here, and says nothing about the repository. */

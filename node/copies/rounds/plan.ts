@@ -4,6 +4,7 @@ import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
 import { timeMs } from '../../objects/times.ts'
 import { type CopyAssignment, receiversOf } from '../model/assignment.ts'
 import { answersTo, failureAt, repositoriesOf } from '../model/copies.ts'
+import { placeSecretOf } from '../model/names.ts'
 import { tagOf } from '../model/requests.ts'
 import { retryFirstMs, retryFullMostMs, retryMostMs } from '../limits.ts'
 import { currentAt, wasTried } from './records.ts'
@@ -37,7 +38,7 @@ export interface RoundView {
 /** After a round that was longer than the interval the machine rests for this share of it. */
 const restShare = 1 / 4
 
-function deliveryTo(holder: string, { volume, assignment }: RoundView): Delivery {
+function deliveryTo(holder: string, { volume, assignment }: Pick<RoundView, 'volume' | 'assignment'>): Delivery {
   const waiting = assignment.requests.filter((request) => answersTo(volume, request).length === 0)
   const own = waiting.filter(({ to }) => (to === undefined ? assignment.holders.includes(holder) : to === holder))
   return { holder, tags: own.map(tagOf) }
@@ -46,6 +47,17 @@ function deliveryTo(holder: string, { volume, assignment }: RoundView): Delivery
 /** Whether the holder gets all of the volume, and not only what has changed. */
 export const isFirst = ({ holder }: Delivery, volume: PersistentVolume): boolean =>
   (currentAt(repositoriesOf(volume), holder)?.snapshots.length ?? 0) === 0
+
+/** What each holder would get now, whether it is due or not. */
+export const waitingDeliveries = (view: Pick<RoundView, 'volume' | 'assignment'>): readonly Delivery[] =>
+  receiversOf(view.assignment).map((holder) => deliveryTo(holder, view))
+
+/** A copy that is requested for a peer is a move's, whose Pod may be stopped. */
+export const isForMove = ({ holder, tags }: Delivery): boolean => tags.length > 0 && placeSecretOf(holder) === undefined
+
+/** Whether it is a regular copy for a holder that has got the one before. */
+export const isRoutine = (delivery: Delivery, volume: PersistentVolume): boolean =>
+  delivery.tags.length === 0 && !isFirst(delivery, volume) && failureAt(volume, delivery.holder) === undefined
 
 function isDeferred(delivery: Delivery, { volume, assignment, defersFirst }: RoundView): boolean {
   const isAwaited = assignment.requests.some(
@@ -75,9 +87,7 @@ function dueInMs({ holder, tags }: Delivery, { volume, assignment, attempts, boo
 
 /** What to do now. */
 export function planRound(view: RoundView): RoundPlan {
-  const all = receiversOf(view.assignment)
-    .map((holder) => deliveryTo(holder, view))
-    .filter((delivery) => !isDeferred(delivery, view))
+  const all = waitingDeliveries(view).filter((delivery) => !isDeferred(delivery, view))
   const due = all.filter((delivery) => dueInMs(delivery, view) <= 0)
   if (due.length === 0) {
     const waitMs = Math.min(...all.map((delivery) => dueInMs(delivery, view)))
@@ -90,5 +100,8 @@ export function planRound(view: RoundView): RoundPlan {
   const soonMs = (view.assignment.everyMs ?? 0) / 2
   const isSoon = (delivery: Delivery): boolean =>
     failureAt(view.volume, delivery.holder) === undefined && dueInMs(delivery, view) <= soonMs
-  return { deliveries: all.filter((delivery) => due.includes(delivery) || isSoon(delivery)) }
+  const sharing = all.filter((delivery) => due.includes(delivery) || isSoon(delivery))
+  // The instant follows the read, which for a first copy may take hours. So the regular copies go before it.
+  const isRoutineDue = due.some((delivery) => isRoutine(delivery, view.volume))
+  return { deliveries: sharing.filter((delivery) => !isRoutineDue || !isFirst(delivery, view.volume)) }
 }

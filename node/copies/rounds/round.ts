@@ -3,13 +3,16 @@
 // name it. So a daemon may be killed anywhere.
 import { stat } from 'node:fs/promises'
 import { join } from 'node:path'
+import { required } from '../../../protocol/base/assert.ts'
 import { timestamp, withTimeout } from '../../base/clock.ts'
 import { persistentVolumes } from '../../client/resource-types.ts'
-import type { Instant } from '../../kubelet/volumes/instant/types.ts'
+import type { Instant, LiveFolder } from '../../kubelet/volumes/instant/types.ts'
+import { hostFolderOf } from '../../objects/volumes/host-folders.ts'
+import { hostSource } from '../folders/source.ts'
 import { type CopyAssignment, receiversOf } from '../model/assignment.ts'
 import { copyWithData } from '../model/copies.ts'
 import { placeSecretOf, repositoryName } from '../model/names.ts'
-import { compressedFormat, portableFormat } from '../model/record.ts'
+import { compressedFormat, portableFormat, type Snapshot } from '../model/record.ts'
 import { requestsOf, tagOf } from '../model/requests.ts'
 import { ifMissing } from '../../platform/failures.ts'
 import { copyDamaged, notCopied, resticFailed } from '../errors.ts'
@@ -17,7 +20,8 @@ import { cutBackFromTries, hookTimeoutMs, slowReadMs } from '../limits.ts'
 import { afterReading, isReadDue, whileReading } from '../reading/plan.ts'
 import { Draft } from './draft.ts'
 import { addedBytes, inventoryOf, verify } from './inventory.ts'
-import type { Delivery } from './plan.ts'
+import { type Delivery, isForMove } from './plan.ts'
+import { type RoundSource, VolumeReader } from './reader.ts'
 import { currentAt } from './records.ts'
 import { beforeShrinking, cutBack } from './thinning.ts'
 import { tryOneCopy } from './trial.ts'
@@ -30,9 +34,6 @@ import { keepUp } from './upkeep.ts'
  */
 export const isCopiedOften = ({ everyMs, requests }: CopyAssignment): boolean =>
   everyMs !== undefined || requests.some(({ to = '' }) => placeSecretOf(to) === undefined)
-
-/** A copy that is requested for a peer is a move's, whose Pod may be stopped. */
-const isForMove = ({ holder, tags }: Delivery): boolean => tags.length > 0 && placeSecretOf(holder) === undefined
 
 export class Round {
   readonly #deps: RoundDeps
@@ -55,15 +56,19 @@ export class Round {
     const draft = this.#draft
     const ready: Destination[] = []
     for (const delivery of this.#order.deliveries)
-      await this.#trying([delivery], async () => void ready.push(await this.#prepare(delivery)))
+      await this.#trying([delivery], async () => void ready.push(await this.#inTurn(() => this.#prepare(delivery))))
     // A first copy may take hours, which the others must not wait for.
     ready.sort((a, b) => Number(draft.newest(a) === undefined) - Number(draft.newest(b) === undefined))
-    if (ready.length > 0) await this.#trying(ready, () => this.#deliver(ready))
+    const pending = new Set(ready)
+    if (ready.length > 0) await this.#trying(pending, () => this.#deliver(pending))
+    this.#order.group?.leave(this.#name)
     for (const destination of ready) this.#cutBackIfFull(destination)
     await this.#haveRead(ready)
     await draft.write()
-    for (const destination of ready) await keepUp(destination, draft, this.#order, this.#deps.clock.wallMs())
-    await tryOneCopy(ready, draft, this.#order, this.#deps.clock)
+    await this.#inTurn(async () => {
+      for (const destination of ready) await keepUp(destination, draft, this.#order, this.#deps.clock.wallMs())
+      await tryOneCopy(ready, draft, this.#order, this.#deps.clock)
+    })
     await draft.write()
     await this.#deps.repositories.keepCaches(
       this.#name,
@@ -176,29 +181,89 @@ export class Round {
     learnt.inventory = inventory
   }
 
-  async #deliver(destinations: readonly Destination[]): Promise<void> {
+  /** Destinations that need no instant, or fail before it, are taken out of `pending`. */
+  async #deliver(pending: Set<Destination>): Promise<void> {
     const { clock, instants } = this.#deps
-    const { assignment, signal } = this.#order
-    const folder = await this.#folder()
+    const { assignment, signal, group } = this.#order
+    const destinations = [...pending]
+    const reader = new VolumeReader(await this.#source(), this.#order, this.#draft)
+    const { folder, hostPath } = reader.source
     const awaited = assignment.requests.filter(({ isLast }) => isLast === true).map(tagOf)
     if (destinations.some(({ tags }) => tags.some((tag) => awaited.includes(tag))))
       await instants.whenUnused(this.#name, signal)
     const [first] = destinations
     if (first !== undefined && destinations.length === 1 && this.#stillTags(first).length > 0) {
-      return this.#backUp(first, { folder, atMs: clock.wallMs(), frozenMs: 0 }, undefined)
+      return this.#backUp(first, reader, { folder, atMs: clock.wallMs(), frozenMs: 0 }, undefined)
     }
     const at = timestamp(clock.wallMs())
-    // A hook may write something, or be what brings the data to the disk.
-    const fingerprint = assignment.hook === undefined ? await this.#deps.fingerprint(folder, signal) : undefined
-    const changed = destinations.filter((destination) => !this.#confirm(destination, fingerprint, at))
-    if (changed.length === 0) return
-    const hook = assignment.hook === undefined ? undefined : { ...assignment.hook, timeoutMs: hookTimeoutMs }
-    await instants.use(this.#name, { hook, isRepeated: isCopiedOften(assignment), signal }, async (instant) => {
-      for (const destination of changed) {
+    // A hook may write something, or be what brings the data to the disk. A host folder may be on any file system.
+    const isComparable = assignment.hook === undefined && hostPath === undefined
+    const fingerprint = isComparable ? await this.#deps.fingerprint(folder, signal) : undefined
+    const current = destinations.filter(
+      (one) => one.tags.length === 0 && this.#equalCopy(one, fingerprint) !== undefined,
+    )
+    const isShared = (await group?.isNeeded(this.#name, current.length < pending.size, signal)) === true
+    for (const destination of isShared ? [] : current) {
+      this.#draft.add(destination, { ...required(this.#draft.newest(destination), 'the equal copy'), at })
+      pending.delete(destination)
+    }
+    if (pending.size > 0) await this.#capture(pending, reader, fingerprint)
+  }
+
+  async #capture(pending: Set<Destination>, reader: VolumeReader, fingerprint: string | undefined): Promise<void> {
+    const { assignment, signal, group } = this.#order
+    const wish = {
+      hook: assignment.hook === undefined ? undefined : { ...assignment.hook, timeoutMs: hookTimeoutMs },
+      isRepeated: isCopiedOften(assignment),
+      hostPath: reader.source.hostPath,
+      exclude: reader.excluded([...pending]),
+      acceptsLive: reader.acceptsLive([...pending]),
+      readAhead: (live: LiveFolder) => this.#inTurn(() => this.#readAhead(pending, reader, live, fingerprint)),
+      group,
+      signal,
+    }
+    await this.#deps.instants.use(this.#name, wish, async (instant) => {
+      const [first] = pending
+      for (const destination of pending) {
         if (destination !== first && this.#draft.newest(destination) === undefined) await this.#draft.write()
-        await this.#trying([destination], () => this.#backUp(destination, instant, fingerprint))
+        await this.#trying([destination], () =>
+          this.#inTurn(() => this.#backUp(destination, reader, instant, fingerprint)),
+        )
       }
     })
+  }
+
+  async #readAhead(
+    pending: Set<Destination>,
+    reader: VolumeReader,
+    live: LiveFolder,
+    earlier: string | undefined,
+  ): Promise<readonly string[]> {
+    // The earlier fingerprint is from before changes were tracked.
+    const mayBeEqual = pending.values().some((destination) => this.#equalCopy(destination, earlier) !== undefined)
+    const fingerprint = mayBeEqual ? await this.#deps.fingerprint(reader.source.folder, this.#order.signal) : undefined
+    const unread: (readonly string[])[] = []
+    for (const destination of pending) {
+      await this.#trying([destination], async () => {
+        try {
+          unread.push(await reader.readAhead(destination, live, this.#equalCopy(destination, fingerprint)))
+        } catch (error) {
+          pending.delete(destination)
+          await this.#suspect(destination, error)
+          throw error
+        }
+      })
+    }
+    if (pending.size === 0) throw notCopied.make({ reason: 'no holder is left for which to freeze its Pods' })
+    return unread.flat()
+  }
+
+  async #source(): Promise<RoundSource> {
+    const { volumesDirectory } = this.#deps
+    const hostFolder = hostFolderOf(this.#order.volume)
+    if (hostFolder === undefined) return { folder: await this.#folder(), exclude: [] }
+    const { path, exclude } = await hostSource(hostFolder.path, volumesDirectory)
+    return { folder: join(volumesDirectory, this.#name), hostPath: path, exclude }
   }
 
   /**
@@ -235,40 +300,36 @@ export class Round {
       throw notCopied.make({ reason: 'the request for this copy was withdrawn' })
   }
 
-  /** If the volume is as it was for the holder's newest copy, that one counts as new; answers whether it is. */
-  #confirm(destination: Destination, fingerprint: string | undefined, at: string): boolean {
+  /** The holder's newest copy, if the volume is as it was for that. */
+  #equalCopy(destination: Destination, fingerprint: string | undefined): Snapshot | undefined {
     const { last } = destination.learnt
     const newest = this.#draft.newest(destination)
-    if (
-      destination.tags.length > 0 ||
-      newest === undefined ||
-      last?.id !== newest.id ||
-      last.fingerprint !== fingerprint
-    )
-      return false
-    this.#draft.add(destination, { ...newest, at })
-    return true
+    return last?.id === newest?.id && last?.fingerprint === fingerprint ? newest : undefined
   }
 
-  async #backUp(destination: Destination, instant: Instant, fingerprint: string | undefined): Promise<void> {
+  async #backUp(
+    destination: Destination,
+    reader: VolumeReader,
+    instant: Instant,
+    fingerprint: string | undefined,
+  ): Promise<void> {
     const draft = this.#draft
-    const { restic, learnt, tags } = destination
+    const { learnt, tags } = destination
     const before = draft.newest(destination)
     const filesBefore = learnt.inventory
     try {
-      const { id, bytes } = await restic.backup(instant, before?.id)
+      const saved = await reader.save(destination, instant)
+      const { id, isPartial, isLive } = saved
       await this.#checkStill(destination)
       await this.#verify(destination, id)
-      learnt.last = fingerprint === undefined ? undefined : { id, fingerprint }
+      learnt.last = fingerprint === undefined || isPartial === true || isLive === true ? undefined : { id, fingerprint }
       draft.add(
         destination,
-        { id, at: timestamp(instant.atMs), bytes, tags: tags.length === 0 ? undefined : tags },
+        { ...saved, at: timestamp(instant.atMs), tags: tags.length === 0 ? undefined : tags },
         addedBytes(filesBefore, learnt.inventory),
       )
     } catch (error) {
-      if (copyDamaged.is(error) && before !== undefined) await draft.damaged(destination, error.message)
-      // Whether the repository is the cause, a check will show.
-      if (resticFailed.is(error) || copyDamaged.is(error)) learnt.inventory = undefined
+      await this.#suspect(destination, error)
       throw error
     }
     if (before !== undefined && before === beforeShrinking(draft.repository(destination).snapshots)) {
@@ -280,6 +341,18 @@ export class Round {
     }
   }
 
+  /** Draws the consequences for the repository from a copy that has failed. */
+  async #suspect(destination: Destination, error: unknown): Promise<void> {
+    if (copyDamaged.is(error) && this.#draft.newest(destination) !== undefined)
+      await this.#draft.damaged(destination, error.message)
+    // Whether the repository is the cause, a check will show.
+    if (resticFailed.is(error) || copyDamaged.is(error)) destination.learnt.inventory = undefined
+  }
+
+  #inTurn<T>(step: () => Promise<T>): Promise<T> {
+    return this.#order.turns?.run(step) ?? step()
+  }
+
   #cutBackIfFull(destination: Destination): void {
     const failure = this.#draft.failureAt(destination.holder)
     if (failure?.kind !== 'full' || failure.tries < cutBackFromTries) return
@@ -289,7 +362,7 @@ export class Round {
   }
 
   /** Notes a failure for those of these holders that have got no copy. */
-  async #trying(deliveries: readonly Delivery[], step: () => Promise<void>): Promise<void> {
+  async #trying(deliveries: Iterable<Delivery>, step: () => Promise<void>): Promise<void> {
     try {
       await step()
     } catch (error) {

@@ -1,13 +1,16 @@
 // What a round of copies is given, and what it remembers for the next.
 import type { Clock } from '../../base/clock.ts'
 import type { Logger } from '../../base/logger.ts'
+import type { Slots } from '../../base/slots.ts'
 import type { Client } from '../../client/client.ts'
 import type { EventRecorder } from '../../client/event-recorder.ts'
+import type { InstantGroup } from '../../kubelet/volumes/instant/group.ts'
 import type { VolumeInstants } from '../../kubelet/volumes/instant/types.ts'
 import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
 import type { CopyAssignment } from '../model/assignment.ts'
 import type { Readers } from '../reading/readers.ts'
 import type { OpenRepository, Repositories } from '../repositories.ts'
+import type { Key } from '../restic/merging/encryption.ts'
 import type { Seeder } from '../seeding/seeder.ts'
 import type { Inventory } from './inventory.ts'
 import type { Delivery } from './plan.ts'
@@ -35,6 +38,8 @@ export interface Learnt {
   inventory?: Inventory | undefined
   /** The fingerprint that the volume had before this snapshot was taken. */
   last?: { readonly id: string; readonly fingerprint: string } | undefined
+  /** Its master key. */
+  key?: Key
   failedChecks?: number
   /**
    * So many snapshots were thinned out and are still there: a place keeps those of its backups, and some buckets delete
@@ -51,6 +56,9 @@ export interface RoundOrder {
   /** By repository. */
   readonly learnt: Map<string, Learnt>
   readonly signal: AbortSignal
+  /** The volumes that share the instant, and their turns at running restic. */
+  readonly group?: InstantGroup
+  readonly turns?: Slots
 }
 
 /** A repository that is ready for a copy. */

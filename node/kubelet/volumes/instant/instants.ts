@@ -1,30 +1,26 @@
-// Takes volumes as of one instant. After the hook, the volume's Pods are frozen for a snapshot if it is a subvolume of
-// btrfs, and otherwise for the last pass over a staging folder. Also a snapshot needs the freeze: btrfs writes dirty
-// pages out file by file before it, and leaves out what is written to a file after its turn. It moves nothing off the
-// machine.
-import { chmod, lstat, mkdir, readdir, rename, rm, writeFile } from 'node:fs/promises'
+// Takes volumes as of one instant, one at a time for each volume, and looks after the folders that this needs.
+// capture.ts has the steps of one instant. It moves nothing off the machine.
+import { chmod, lstat, mkdir, readdir, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Clock } from '../../../base/clock.ts'
 import { messageOf } from '../../../base/errors.ts'
 import type { Logger } from '../../../base/logger.ts'
-import { unlessAborted } from '../../../base/unless-aborted.ts'
 import { type EventRecorder, referenceTo } from '../../../client/event-recorder.ts'
 import { persistentVolumes } from '../../../client/resource-types.ts'
 import { ifMissing } from '../../../platform/failures.ts'
-import { syncFileSystem } from '../../../platform/files/sync.ts'
 import { runCommand } from '../../../platform/processes.ts'
 import { pathFailed } from '../../errors.ts'
 import { InOrder } from '../../in-order.ts'
 import { isFolderLost, whyUnmounted } from '../kept/presence.ts'
+import { Capture, flush, isThere, type Places } from './capture.ts'
 import { noInstant } from './errors.ts'
-import { Freezer, type FrozenWork, type Standstill } from './freezing/freezer.ts'
+import { Freezer } from './freezing/freezer.ts'
 import { saidMostChars } from './limits.ts'
-import { type RoomDeps, withRoom } from './room.ts'
-import { instantFolders, instantNotes, instantStamps } from './staging/places.ts'
-import { checkRsync, Staging } from './staging/staging.ts'
-import { canSnapshot, lacksSubvolume, makeSnapshot, makeVolumeFolder, removeVolumeFolder } from './subvolumes.ts'
+import type { RoomDeps } from './room.ts'
+import { instantChanges, instantFolders, instantNotes, instantSources, instantStamps } from './staging/places.ts'
+import { makeVolumeFolder, removeVolumeFolder } from './subvolumes.ts'
 import type { Instant, InstantWish, VolumeInstants } from './types.ts'
-import { awaitStops, type OwnVolume, podsToFreeze, runVolumeHook, type UsersDeps } from './volume-users.ts'
+import { awaitStops, type UsersDeps } from './volume-users.ts'
 
 export interface InstantsDeps extends UsersDeps, RoomDeps {
   readonly clock: Pick<Clock, 'wallMs' | 'bootMs'>
@@ -36,18 +32,6 @@ export interface InstantsOptions {
   readonly volumesDirectory: string
   readonly wardenDirectory: string
 }
-
-/** A volume, with the places of its instant. */
-interface Places extends OwnVolume {
-  readonly instant: string
-  /** It is there as long as the staging folder is to be kept. */
-  readonly notes: string
-  readonly stamp: string
-}
-
-const isThere = (path: string): Promise<boolean> => lstat(path).then(() => true, ifMissing(false))
-
-const flush = (path: string): Promise<void> => syncFileSystem(path, (reason) => pathFailed.make({ path, reason }))
 
 /** Copies file by file, with owners, times and all attributes. Rejects with pathFailed. */
 async function copyAsItIs(folder: string, target: string): Promise<void> {
@@ -74,12 +58,21 @@ export class Instants implements VolumeInstants {
   }
 
   async use<T>(volume: string, wish: InstantWish, read: (instant: Instant) => Promise<T>): Promise<T> {
-    const places = this.#places(volume)
+    const places = this.#places(volume, wish.hostPath)
+    const signal = AbortSignal.any([this.#stopping.signal, ...(wish.signal === undefined ? [] : [wish.signal])])
+    const deps = { ...this.#deps, freezer: this.freezer, clear: () => this.#remove(places) }
     return this.#turns.run(volume, async () => {
+      const capture = new Capture(deps, places, wish, signal)
       try {
-        return await read(await this.#take(places, wish).catch((error: unknown) => this.#failed(places, wish, error)))
+        const instant = await this.#take(places, capture, signal)
+          .finally(() => wish.group?.leave(volume))
+          .catch((error: unknown) => this.#failed(places, wish, capture, error))
+        return await read(instant)
       } finally {
-        if (!(await isThere(places.notes))) await this.#remove(places)
+        capture.close()
+        await rm(places.changes, { force: true })
+        if (await isThere(places.notes)) this.#mayHaveFolders = true
+        else await this.#remove(places)
       }
     })
   }
@@ -100,8 +93,8 @@ export class Instants implements VolumeInstants {
     await flush(target)
   }
 
-  async whenUnused(volume: string, signal: AbortSignal): Promise<void> {
-    return awaitStops(this.#deps, this.#places(volume), signal)
+  async whenUnused(volume: string, signal: AbortSignal, hostPath?: string): Promise<void> {
+    return awaitStops(this.#deps, this.#places(volume, hostPath), signal)
   }
 
   async forget(volume: string): Promise<void> {
@@ -145,14 +138,17 @@ export class Instants implements VolumeInstants {
     }
   }
 
-  #places(name: string): Places {
+  #places(name: string, hostPath?: string): Places {
     // Annotations name volumes too.
     if (!/^[a-z0-9][a-z0-9.-]*$/.test(name))
       throw noInstant.make({ volume: name, obstacle: 'other', reason: 'the volume name is invalid' })
     const within = (folder: string): string => join(this.#volumesDirectory, folder, name)
     return {
       name,
-      folder: within(''),
+      volumesDirectory: this.#volumesDirectory,
+      folder: hostPath ?? within(''),
+      isHostPath: hostPath !== undefined,
+      changes: within(instantChanges),
       instant: within(instantFolders),
       notes: within(instantNotes),
       stamp: within(instantStamps),
@@ -165,11 +161,11 @@ export class Instants implements VolumeInstants {
     await rm(stamp, { force: true })
   }
 
-  async #take(places: Places, wish: InstantWish): Promise<Instant> {
-    const signal = AbortSignal.any([this.#stopping.signal, ...(wish.signal === undefined ? [] : [wish.signal])])
+  async #take(places: Places, capture: Capture, signal: AbortSignal): Promise<Instant> {
     signal.throwIfAborted()
-    for (const folder of [instantFolders, instantNotes, instantStamps])
+    for (const folder of [instantFolders, instantNotes, instantStamps, instantChanges, instantSources])
       await mkdir(join(this.#volumesDirectory, folder), { recursive: true, mode: 0o700 })
+    if (places.isHostPath) return capture.take()
     const atMs = this.#deps.clock.wallMs()
     const unmounted = await whyUnmounted(this.#volumesDirectory, places.folder)
     if (unmounted !== undefined) throw pathFailed.make({ path: places.folder, reason: unmounted })
@@ -187,65 +183,21 @@ export class Instants implements VolumeInstants {
         path: places.folder,
         reason: 'it is not a folder: mount the disk there instead of linking to it',
       })
-    if (wish.hook !== undefined) await unlessAborted(runVolumeHook(this.#deps, this.freezer, places, wish.hook), signal)
-    if (await canSnapshot(places.folder)) return { folder: places.instant, ...(await this.#snapshot(places, signal)) }
-    const stage = (): Promise<Standstill> => this.#stage(places, wish, signal)
-    return { folder: places.instant, ...(await (wish.acceptsLive === true ? stage() : withRoom(this.#deps, stage))) }
-  }
-
-  async #snapshot(places: Places, signal: AbortSignal): Promise<Standstill> {
-    await this.#remove(places)
-    // What is on the disk already need not be written while the Pods stand still.
-    await flush(places.folder)
-    const standstill = await this.#whileFrozen(
-      places,
-      (frozen) => makeSnapshot(places.folder, places.instant, frozen),
-      signal,
-    )
-    if (await lacksSubvolume(places.instant))
-      throw pathFailed.make({ path: places.folder, reason: 'a subvolume was created in it during the copy' })
-    return standstill
-  }
-
-  async #stage(places: Places, { isRepeated = false }: InstantWish, signal: AbortSignal): Promise<Standstill> {
-    await checkRsync(places.name)
-    if (isRepeated) await writeFile(places.notes, '', { flag: 'a' })
-    this.#mayHaveFolders = true
-    const staging = new Staging(this.#volumesDirectory, places.name)
-    try {
-      let atMs = 0
-      const wasEqual = await staging.approach(() => {
-        atMs = this.#deps.clock.wallMs()
-      }, signal)
-      const standstill = wasEqual
-        ? { atMs, frozenMs: 0 }
-        : await this.#whileFrozen(places, (frozen) => staging.finish(frozen), signal)
-      if (await isThere(places.notes)) await staging.note(signal)
-      return standstill
-    } finally {
-      staging.close()
-    }
-  }
-
-  #whileFrozen(places: Places, run: FrozenWork['run'], signal: AbortSignal): Promise<Standstill> {
-    const pods: FrozenWork['pods'] = async () => {
-      const found = await unlessAborted(podsToFreeze(this.#deps, places), signal)
-      signal.throwIfAborted()
-      return found ?? []
-    }
-    return this.freezer.whileFrozen({ volume: places.name, pods, run, signal })
+    return capture.take()
   }
 
   /** Every failure is told as noInstant, or is got round by who accepts that. */
-  async #failed(places: Places, wish: InstantWish, error: unknown): Promise<Instant> {
+  async #failed(places: Places, wish: InstantWish, capture: Capture, error: unknown): Promise<Instant> {
     const refusal = noInstant.is(error)
       ? error
       : noInstant.make({ volume: places.name, obstacle: 'other', reason: messageOf(error) }, error)
     // A staging folder that cannot be completed only takes room that Pods need.
     if (refusal.details.obstacle === 'room') await this.#remove(places)
     if (wish.acceptsLive !== true || wish.signal?.aborted === true || this.#stopping.signal.aborted) throw refusal
+    const folder = await capture.liveFolder(refusal.details.obstacle)
+    if (folder === undefined) throw refusal
     this.#warnOfLive(refusal)
-    return { folder: places.folder, atMs: this.#deps.clock.wallMs(), frozenMs: 0 }
+    return { folder, atMs: this.#deps.clock.wallMs(), frozenMs: 0, isLive: true }
   }
 
   #warnOfLive({ message, details }: ReturnType<typeof noInstant.make>): void {

@@ -41,3 +41,14 @@ export const triflingFreeShare = 0.01
 
 /** So much of what a hook or a program said stands in a message. */
 export const saidMostChars = 500
+
+/** An open file that was written so recently is likely to change again, so it is staged without being read in place. */
+export const busyFileMs = 60_000
+/** Events are read so often. The kernel keeps 16,384 by default. */
+export const eventsPollMs = 20
+/** One volume takes at most this share of fs.inotify.max_user_watches, which it shares with Pods that run as root. */
+export const watchesShare = 0.5
+/** Beyond so many changed paths, a further change counts for its whole directory. */
+export const maxChangedPaths = 50_000
+/** The last pass is made so many times at most if a process that is not frozen disturbs it. */
+export const maxLastPasses = 3

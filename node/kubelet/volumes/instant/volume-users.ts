@@ -1,4 +1,5 @@
 // The Pods that run with a volume on this machine, and the hook that runs in them.
+import { realpath } from 'node:fs/promises'
 import { setTimeout as pause } from 'node:timers/promises'
 import { outputMarks } from '../../../base/findings/output-marks.ts'
 import type { Client } from '../../../client/client.ts'
@@ -6,6 +7,9 @@ import { isNotFound } from '../../../client/errors.ts'
 import { persistentVolumeClaims } from '../../../client/resource-types.ts'
 import type { Pod, Volume } from '../../../objects/generated/core-v1.ts'
 import { claimOf } from '../../../objects/volumes/claims.ts'
+import { dataPathsOf } from '../../../objects/volumes/data-paths.ts'
+import { pathsOverlap } from '../../../objects/volumes/host-folders.ts'
+import { expecting } from '../../../platform/failures.ts'
 import { isRuntimeNotFound, runtimeError } from '../../errors.ts'
 import type { Runtime, RuntimeContainer } from '../../runtime/types.ts'
 import { containersOf, identityOf, specOf } from '../../view.ts'
@@ -29,6 +33,8 @@ export interface UsersDeps {
 export interface OwnVolume {
   readonly name: string
   readonly folder: string
+  /** Pods mount it by its path, and not by a claim. */
+  readonly isHostPath?: boolean
 }
 
 interface User {
@@ -55,6 +61,7 @@ async function standsFor({ client, ready }: UsersDeps, pod: Pod, volume: Volume,
 }
 
 async function usersOf(deps: UsersDeps, own: OwnVolume): Promise<readonly User[]> {
+  if (own.isHostPath === true) return hostPathUsersOf(deps, own)
   const users: User[] = []
   for (const pod of await deps.pods()) {
     const { uid } = identityOf(pod)
@@ -84,6 +91,25 @@ export async function awaitStops(deps: UsersDeps, own: OwnVolume, signal: AbortS
       })
     await pause(stopsLookMs, undefined, { signal })
   }
+}
+
+/** Whether the Pod can write to a host folder. A mount of `/` or the like is an agent's, which keeps no data there. */
+async function writesTo(pod: Pod, folder: string): Promise<boolean> {
+  for (const path of dataPathsOf(pod.spec)) {
+    const real = await realpath(path).catch(expecting(['ENOENT', 'ENOTDIR', 'EACCES', 'ENOTCONN', 'ESTALE'], path))
+    if (pathsOverlap(real, folder)) return true
+  }
+  return false
+}
+
+async function hostPathUsersOf({ pods, runtime }: UsersDeps, { folder }: OwnVolume): Promise<readonly User[]> {
+  const users: User[] = []
+  for (const pod of await pods()) {
+    if (!(await writesTo(pod, folder))) continue
+    const running = (await runtime.listContainers(identityOf(pod).uid)).filter(({ state }) => state === 'running')
+    if (running.length > 0) users.push({ pod, running, names: [] })
+  }
+  return users
 }
 
 /** The Pods that have to stand still for an instant of the volume. */

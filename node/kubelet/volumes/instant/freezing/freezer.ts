@@ -7,7 +7,6 @@ import { Slots } from '../../../../base/slots.ts'
 import { unlessAborted } from '../../../../base/unless-aborted.ts'
 import { noInstant } from '../errors.ts'
 import { disturbedRepeats, freezeLeastMs, freezeMostMs, startsPatienceMs } from '../limits.ts'
-import type { Instant } from '../types.ts'
 import { type FreezeStep, groupFreezer } from './cgroup-freezer.ts'
 import { FreezeNote } from './freeze-note.ts'
 import { signalFreezer } from './signal-freezer.ts'
@@ -26,12 +25,15 @@ export interface FrozenWork {
   /** Asked when no container can start any more. */
   readonly pods: () => Promise<readonly RunningPod[]>
   /** It ends soon after its signal. */
-  readonly run: (signal: AbortSignal) => Promise<void>
+  readonly run: (signal: AbortSignal, pods: readonly RunningPod[]) => Promise<void>
   readonly signal: AbortSignal
 }
 
 /** When Pods stood still, and how long. */
-export type Standstill = Pick<Instant, 'atMs' | 'frozenMs'>
+export interface Standstill {
+  readonly atMs: number
+  readonly frozenMs: number
+}
 
 interface Freeze {
   /** Empty until they are known. */
@@ -143,7 +145,7 @@ export class Freezer {
       atMs = this.#clock.wallMs()
       const steps = pods.map((pod) => this.#stepOf(pod))
       while (!steps.map((step) => step()).every(Boolean)) await pause(1, undefined, { signal })
-      running = Promise.all([run(signal), pause(freezeLeastMs)])
+      running = Promise.all([run(signal, pods), pause(freezeLeastMs)])
       await unlessAborted(running, signal)
     } catch (error) {
       await this.#note.thaw()

@@ -33,6 +33,14 @@ function shimOf(pid: number): number | undefined {
   return commandLine(parent)[0]?.includes('containerd-shim') === true ? parent : undefined
 }
 
+/** All processes of the Pods whose containers began with these. */
+export function processesOf(firstProcesses: readonly number[]): readonly number[] {
+  const shims = firstProcesses.flatMap((pid) => shimOf(pid) ?? [])
+  const found = new Set([...firstProcesses, ...shims.flatMap(childrenOf)])
+  for (const pid of found) for (const child of childrenOf(pid)) found.add(child)
+  return [...found]
+}
+
 /**
  * What freezes the Pod whose containers began with these processes. One that was stopped before stays so afterwards.
  */

@@ -1,14 +1,16 @@
-// The passes that make a staging folder equal to its volume. plan.ts says which files; file-content.ts brings their
-// content, and rsync all else: owners, modes, times, attributes, links and special files. It blocks, so it runs in a
-// program of its own (stager.ts), whose working folder is that of all volumes.
+// The passes that make a staging folder equal to its volume, or to the part that has changed since it was read.
+// plan.ts says which files; file-content.ts brings their content, and rsync all else: owners, modes, times, attributes,
+// links and special files. It blocks, so it runs in a program of its own (stager.ts), whose working folder is that of
+// all volumes.
 import { spawnSync } from 'node:child_process'
-import { lstatSync, mkdirSync, rmSync, statfsSync, utimesSync, writeFileSync } from 'node:fs'
+import { lstatSync, mkdirSync, readFileSync, rmSync, statfsSync, utimesSync, writeFileSync } from 'node:fs'
+import { dirname } from 'node:path'
 import { noInstant, type Obstacle } from '../errors.ts'
-import { cloneLeastBytes, compareBytesPerMs, saidMostChars, spareDiskShare } from '../limits.ts'
+import { cloneLeastBytes, compareBytesPerMs, maxLastPasses, saidMostChars, spareDiskShare } from '../limits.ts'
 import { clone, patch, withListedFile } from './file-content.ts'
-import { bytesOf, entryAt, list } from './listing.ts'
+import { bytesOf, entryAt, list, listChanges, tmpfsType } from './listing.ts'
 import { readNotes, voidNotes, writeNotes } from './notes.ts'
-import { instantFolders, instantNotes, instantStamps } from './places.ts'
+import { instantChanges, instantFolders, instantNotes, instantStamps } from './places.ts'
 import {
   allowance,
   type Entry,
@@ -34,12 +36,16 @@ export interface PassReport {
   readonly copyMs: number
 }
 
+/** What is staged. */
+export interface PassScope {
+  /** The directory in which the volume lies. */
+  readonly parent: string
+  /** Only what the volume's file in `instantChanges` lists at the time of each pass. */
+  readonly isChangesOnly: boolean
+}
+
 type Changes = PassPlan['changed']
 
-/**
- * TMPFS_MAGIC of statfs(2). It writes no pages back, so nothing tells of writes through mmap, and no file ever settles.
- */
-const tmpfsType = 0x01021994
 const [blockBytes, mebibyte] = [512, 1024 * 1024]
 /** By `--size-only` it leaves alone the content that is there already. */
 const rsyncOptions = [
@@ -69,10 +75,10 @@ function remove(path: string): void {
 }
 
 /** Has rsync do what is left of these changes. Answers why it failed, if it did. */
-function copyRest(changes: Changes): string | undefined {
+function copyRest(parent: string, changes: Changes): string | undefined {
   if (changes.length === 0) return undefined
   const input = bytesOf(changes.map(([path]) => `${path}\0`).join(''))
-  const { status, stderr, error } = spawnSync('rsync', [...rsyncOptions, '.', instantFolders], {
+  const { status, stderr, error } = spawnSync('rsync', [...rsyncOptions, parent, instantFolders], {
     input,
     maxBuffer: Infinity,
   })
@@ -83,17 +89,20 @@ function copyRest(changes: Changes): string | undefined {
 
 export class Passes {
   readonly #volume: string
+  readonly #scope: PassScope
   readonly #notes: string
   readonly #stamp: string
   readonly #staged: Map<string, string>
   /** Files that were compared a moment ago, and so are in memory with their copies. */
   readonly #compared = new Set<string>()
   readonly #canClone: boolean
-  readonly #canSettle = statfsSync('.').type !== tmpfsType
+  readonly #canSettle: boolean
   #isNoted: boolean
 
-  constructor(volume: string) {
+  constructor(volume: string, scope: PassScope) {
     this.#volume = volume
+    this.#scope = scope
+    this.#canSettle = statfsSync(this.#original(volume)).type !== tmpfsType
     this.#notes = `${instantNotes}/${volume}`
     this.#stamp = `${instantStamps}/${volume}`
     const noted = entryAt(copyOf(volume)) === undefined ? undefined : readNotes(this.#notes)
@@ -120,17 +129,13 @@ export class Passes {
       !quiet.has(path) && this.#staged.get(path) === fragmented && size <= allowedBytes()
     const settling = this.#copyContent(plan, isToCompare).filter(([path]) => quiet.has(path))
     // rsync fails in many ways for files that move. A failure that stays is told by the last pass.
-    if (copyRest(settling) === undefined && this.#canSettle) this.#settle(settling)
+    if (copyRest(this.#scope.parent, settling) === undefined && this.#canSettle) this.#settle(settling)
     return { wasEqual: false, listMs, copyMs: performance.now() - startMs - listMs - flushMs }
   }
 
   /** The pass while nobody writes: after it the two are equal. Throws noInstant. */
   last(): void {
-    const plan = this.#plan()
-    const copied = this.#copyContent(plan, (path, { size }) => size < cloneLeastBytes || this.#compared.has(path))
-    if (copied.length < plan.changed.length)
-      throw this.#refusal('other', 'a process outside its Pods is moving files in it')
-    const failure = copyRest(copied)
+    const failure = copyRest(this.#scope.parent, this.#copyUndisturbed())
     if (failure !== undefined) throw this.#refusal('other', `rsync failed: ${failure}`)
   }
 
@@ -140,9 +145,38 @@ export class Passes {
     this.#isNoted = true
   }
 
+  #copyUndisturbed(): Changes {
+    for (let count = 1; ; count++) {
+      const plan = this.#plan()
+      const copied = new Set(
+        this.#copyContent(plan, (path, { size }) => size < cloneLeastBytes || this.#compared.has(path)),
+      )
+      const [disturbed] = plan.changed.find((change) => !copied.has(change) || !this.#isAsListed(...change)) ?? []
+      if (disturbed === undefined) return plan.changed
+      if (count < maxLastPasses) continue
+      const path = bytesOf(disturbed.slice(this.#volume.length + 1)).toString()
+      throw this.#refusal('other', `a process outside its Pods keeps changing ${JSON.stringify(path || '.')}`)
+    }
+  }
+
+  #isAsListed(path: string, listed: Entry): boolean {
+    const entry = entryAt(this.#original(path))
+    return entry !== undefined && fingerprint(entry) === fingerprint(listed)
+  }
+
+  #original(path: string): string {
+    return `${this.#scope.parent}/${path}`
+  }
+
   #plan(): PassPlan {
-    const listing = list('.', this.#volume)
-    if (listing.size === 0) throw this.#refusal('other', 'its folder is gone')
+    const { parent, isChangesOnly } = this.#scope
+    const listing = isChangesOnly
+      ? listChanges(parent, JSON.parse(readFileSync(`${instantChanges}/${this.#volume}`, 'utf8')))
+      : list(parent, this.#volume)
+    if (entryAt(this.#original(this.#volume)) === undefined) throw this.#refusal('other', 'its folder is gone')
+    // Removing a file that needs no staging any more changes the time of its directory.
+    for (const path of this.#staged.keys())
+      if (!listing.has(path) && this.#staged.has(dirname(path))) this.#staged.set(dirname(path), unsettled)
     return planPass(listing, this.#staged)
   }
 
@@ -164,7 +198,7 @@ export class Passes {
   /** Has dirty pages written, after which a write through mmap sets a file's times again. Answers how long it took. */
   #flush(): number {
     const startMs = performance.now()
-    const { status, stderr } = spawnSync('sync', ['--file-system', this.#volume], { encoding: 'utf8' })
+    const { status, stderr } = spawnSync('sync', ['--file-system', this.#original(this.#volume)], { encoding: 'utf8' })
     if (status !== 0) throw this.#refusal('other', `its disk cannot be written: ${stderr}`)
     return performance.now() - startMs
   }
@@ -197,7 +231,7 @@ export class Passes {
     if (!isKept && isFolder(entry)) mkdirSync(bytesOf(copy), 0o700)
     return (
       !isPlainFile(entry) ||
-      withListedFile(path, entry, (original) => {
+      withListedFile(this.#original(path), entry, (original) => {
         if (isToClone && this.#clone(original, path, entry)) return
         if (isToClone) this.#checkRoom([[path, entry]])
         patch(original, copy, entry.size)

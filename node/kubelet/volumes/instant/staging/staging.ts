@@ -1,34 +1,16 @@
 // Keeps a volume's staging folder for one instant: passes while its Pods run, until little is left, and a last one
-// while they are frozen. They are done by a program (stager.ts) to which the kernel refuses to follow links: it reads
-// as root, and a Pod may put a link to the machine's own files in place of a folder at any moment.
-import { fileURLToPath } from 'node:url'
+// while they are frozen. They are done by a program (stager.ts).
+import { join } from 'node:path'
 import { required } from '../../../../../protocol/base/assert.ts'
-import { Dialogue } from '../../../../platform/dialogue.ts'
 import { runCommand } from '../../../../platform/processes.ts'
-import { noInstant, type Obstacle } from '../errors.ts'
-import { freezeMostMs, livePassesMost, passProgressShare, saidMostChars, shortPassMs } from '../limits.ts'
-import { instantStamps } from './places.ts'
-import type { Answer, Step } from './stager.ts'
+import { ConfinedProgram, type Source } from '../confined-program.ts'
+import { noInstant } from '../errors.ts'
+import { freezeMostMs, livePassesMost, passProgressShare, shortPassMs } from '../limits.ts'
+import type { PassScope } from './passes.ts'
+import { instantSources, instantStamps } from './places.ts'
+import type { StagerAnswer, StagerStep } from './stager.ts'
 
-const stager = fileURLToPath(new URL('stager.ts', import.meta.url))
-
-/**
- * Arguments: the folder of all volumes, the volume, and the program. It has a mount namespace of its own, and waits for
- * a pass that a killed daemon left.
- */
-const withoutLinks = `
-guard() {
-  mount -o remount,bind,nosymfollow,nodev -- "$1" && findmnt -n -o VFS-OPTIONS -M "$1" | tail -n 1 | grep -q nosymfollow && return
-  echo "links in it cannot be kept from being followed, which needs Linux 5.10 and util-linux 2.37"
-  exit 1
-}
-volumes=$(readlink -f -- "$1") volume=$2
-shift 2
-mount --rbind -- "$volumes" "$volumes" && cd "$volumes" || exit
-guard "$volumes"
-if mountpoint -q -- "$volume"; then guard "$volumes/$volume"; fi
-exec flock "${instantStamps}/$volume" "$@" "$volume"
-`
+const stager = new URL('stager.ts', import.meta.url)
 
 /** Rejects with noInstant unless this machine has what staging needs. */
 export async function checkRsync(volume: string): Promise<void> {
@@ -44,44 +26,38 @@ export async function checkRsync(volume: string): Promise<void> {
 /** All methods reject with noInstant. */
 export class Staging {
   readonly #volume: string
-  readonly #program: Dialogue
+  readonly #scope: PassScope
+  readonly #program: ConfinedProgram<StagerStep, StagerAnswer>
 
-  constructor(volumesDirectory: string, volume: string) {
-    this.#volume = volume
-    const args = [
-      '--mount',
-      '--propagation',
-      'slave',
-      'sh',
-      '-c',
-      withoutLinks,
-      'sh',
-      volumesDirectory,
-      volume,
-      process.execPath,
-      stager,
-    ]
-    this.#program = new Dialogue({ file: 'unshare', args, mark: /\nanswered\.\n$/ })
+  constructor(source: Source, isChangesOnly: boolean) {
+    this.#volume = source.name
+    // Before Linux 5.18, a reflink works only within one mount.
+    const parent = source.folder === join(source.volumesDirectory, source.name) ? '.' : instantSources
+    this.#scope = { parent, isChangesOnly }
+    // It waits for a pass that a killed daemon left.
+    this.#program = new ConfinedProgram(source, stager, ['flock', `${instantStamps}/${source.name}`])
   }
 
   /**
-   * Makes passes while they get shorter. `onPass` is told before each. True if the last found nothing to do, so that no
+   * Makes passes while they get shorter. `onPass` runs before each. True if the last found nothing to do, so that no
    * freeze is needed.
    */
-  async approach(onPass: () => void, signal: AbortSignal): Promise<boolean> {
+  async approach(onPass: () => Promise<void>, signal: AbortSignal): Promise<boolean> {
     let beforeMs = Infinity
     for (let count = 1; ; count++) {
-      onPass()
+      const startMs = performance.now()
+      await onPass()
+      const prepareMs = performance.now() - startMs
       const { wasEqual, listMs, copyMs } = required((await this.#ask('live', signal)).report, 'the report of a pass')
       if (wasEqual) return true
       if (count < livePassesMost && copyMs > shortPassMs && copyMs <= beforeMs * passProgressShare) {
         beforeMs = copyMs
         continue
       }
-      const tookMs = listMs + copyMs
+      const tookMs = prepareMs + listMs + copyMs
       if (tookMs <= freezeMostMs) return false
       const reason = `its Pods would be frozen for ${Math.round(tookMs / 1000)} s, and the limit is ${freezeMostMs / 1000} s: use btrfs for a volume of this size`
-      throw this.#refusal('time', reason)
+      throw noInstant.make({ volume: this.#volume, obstacle: 'time', reason })
     }
   }
 
@@ -99,16 +75,7 @@ export class Staging {
     this.#program.close()
   }
 
-  async #ask(step: Step, signal: AbortSignal): Promise<Answer> {
-    const { kind, text } = await this.#program.ask(`${step}\n`, undefined, signal)
-    if (kind !== 'answer')
-      throw this.#refusal('other', text.trim().slice(-saidMostChars) || 'the copy process was killed')
-    const answer: Answer = JSON.parse(text.slice(text.lastIndexOf('\n')))
-    if (answer.refusal !== undefined) throw noInstant.make(answer.refusal)
-    return answer
-  }
-
-  #refusal(obstacle: Obstacle, reason: string): Error {
-    return noInstant.make({ volume: this.#volume, obstacle, reason })
+  #ask(step: StagerStep['step'], signal: AbortSignal): Promise<StagerAnswer> {
+    return this.#program.ask({ step, scope: this.#scope }, signal)
   }
 }
