@@ -1,4 +1,5 @@
 // What daemon and command say to each other over the daemon's socket; `shoal status --json` prints ClusterStatus as it is.
+import type { OriginReport } from './restoring/status.ts'
 import type { AvailabilityReport } from './availability.ts'
 import type { PeerRole } from '../../protocol/base/roles.ts'
 import type { NatKind, PathKind } from '../../protocol/paths/types.ts'
@@ -59,6 +60,8 @@ export interface ClusterStatus {
   readonly revision: number
   /** What all peers know and may use; 0 until the first level was agreed. */
   readonly featureLevel: number
+  /** During the rehearsal of a restore: when the backup was made. */
+  readonly rehearses?: string
   /** The peer that answers was removed from the cluster; everything else is as it was when that happened. */
   readonly removed: boolean
   /** Where the API answers whichever peers live, `https://` and a load balancer address; absent without an address pool. */
@@ -369,6 +372,10 @@ export interface RestoreReport {
   readonly failed: readonly string[]
   /** Claims that get their data from a copy. */
   readonly volumes?: readonly RestoredVolume[]
+  /** Only for the backup of another cluster. */
+  readonly origin?: OriginReport | undefined
+  /** The keys of the workloads that were asked for. */
+  readonly workloads?: readonly string[]
 }
 
 /** A claim that gets its data from a copy. */

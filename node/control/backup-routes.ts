@@ -19,6 +19,8 @@ import { secrets } from '../client/resource-types.ts'
 import { agreedLevel } from '../peer/writes/feature-levels.ts'
 import type { ControlRoutes } from './control-server.ts'
 import { handling, type Requests } from './handlers.ts'
+import { rehearsalIn } from '../backup/state/objects.ts'
+import { noBackupsInRehearsal } from './restoring/errors.ts'
 
 const listSnapshots: ListSnapshots = async (...asked) =>
   (await import('../backup/restic/place-snapshots.ts')).listSnapshots(...asked)
@@ -32,7 +34,9 @@ async function restore(parts: Parts, { query, headers, stream, caller }: Request
   const source = headers[placeHeader]
   // If the command's folder is connected to another peer, its data must not be taken for missing.
   if (source?.['to']?.startsWith(clientScheme) === true) await openPlace(source['to'], source)
-  return restoreBackup({ ...parts, listSnapshots }, stream, {
+  const { RestoreReview } = await import('./restoring/review.ts')
+  const review = new RestoreReview(parts, query)
+  const report = await restoreBackup({ ...parts, listSnapshots, review }, stream, {
     user: caller?.name,
     namespace: query.namespace,
     selector: query.selector,
@@ -46,28 +50,39 @@ async function restore(parts: Parts, { query, headers, stream, caller }: Request
     withoutVolumes: query['without-volumes'],
     nodes: query.nodes?.split(','),
   })
+  return review.completed(report)
+}
+
+const takeover = () => import('./restoring/takeover.ts')
+
+function checkNoRehearsal({ store }: Parts): void {
+  if (rehearsalIn(store) !== undefined) throw noBackupsInRehearsal.make({})
 }
 
 /** Routes of `shoal backup` and `shoal restore`. */
 export function backupRoutes(parts: Parts): ControlRoutes {
   return handling({
     backup: async ({ body }) => {
+      checkNoRehearsal(parts)
       const { content } = await takeBackup(parts, sealedIn(body))
       return Readable.from(content, { objectMode: false })
     },
-    backupWithVolumes: async ({ body }) =>
-      saveSingle(
+    backupSources: ({ body }) => listSources(parts, selectionIn(body.selection)),
+    backupWithVolumes: async ({ body }) => {
+      checkNoRehearsal(parts)
+      return saveSingle(
         parts,
         body.fields,
         sealedIn(body) ?? { passphrase: '', withKeys: false },
         selectionIn(body.selection),
-      ),
-    backupSources: ({ body }) => listSources(parts, selectionIn(body.selection)),
+      )
+    },
     connectFolder: async ({ query, stream }) => {
       const { connectFolder } = await import('../backup/places/client/client-place.ts')
       return connectFolder(query.address, stream)
     },
     scheduleBackups: async ({ body }) => {
+      checkNoRehearsal(parts)
       const { fields } = body
       const { to, every, withVolumes } = scheduleIn(fields)
       checkEveryLevel(every, agreedLevel(parts.store))
@@ -84,6 +99,11 @@ export function backupRoutes(parts: Parts): ControlRoutes {
         .then(() => undefined, ifNotFound(undefined)),
     restore: (request) => restore(parts, request),
     restoreV2: (request) => restore(parts, request),
+    pendingWorkloads: async ({ body }) =>
+      (await import('./restoring/workloads.ts')).pendingWorkloads(parts.store, body.keys),
+    pendingHosts: async ({ body }) => (await takeover()).pendingHosts(parts.client, body.hosts, body.adopt),
+    rehearsal: async () => ({ origin: await (await takeover()).describeRehearsal(parts.store) }),
+    promote: async () => (await takeover()).setRehearsal(parts.client, undefined),
     fillingVolumes: () => fillingVolumes(parts),
   })
 }

@@ -25,6 +25,7 @@ import {
   type UndoView,
   type UpgradeStatus,
 } from '../base/control.ts'
+import type { OriginReport, PendingHost, PendingWorkload } from '../base/restoring/status.ts'
 import type { DeletedVolumeStatus } from '../base/volume-status.ts'
 import type { ClaimReport, ListedVolume, MovesReport, SetAsideSummary } from '../copies/api.ts'
 import {
@@ -115,6 +116,8 @@ const restoreRoute = (target: '/restore' | '/restore/v2') =>
       'without-volumes': presenceFlag,
       newest: presenceFlag,
       nodes: optionalText,
+      rehearse: presenceFlag,
+      'unless-alive': presenceFlag,
     },
     headers: { [passphraseHeader]: optional(encodedText), [placeHeader]: optional(encodedTextsByName) },
     needsOwner: ({ query }) => ifWithKeys(query),
@@ -342,6 +345,29 @@ export const controlRoutes = {
     access: 'administrator',
     scope: 'cluster',
     answer: value<readonly FillingVolume[]>(),
+  }),
+  pendingWorkloads: route('POST', '/restore/workloads', {
+    access: 'administrator',
+    scope: 'cluster',
+    body: { keys: texts },
+    answer: value<readonly PendingWorkload[]>(),
+  }),
+  pendingHosts: route('POST', '/restore/hosts', {
+    access: 'administrator',
+    scope: 'cluster',
+    body: { hosts: texts, adopt: flag },
+    destroys: "with adopt, another cluster's DNS records",
+    answer: value<readonly PendingHost[]>(),
+  }),
+  rehearsal: route('GET', '/rehearsal', {
+    access: 'administrator',
+    scope: 'cluster',
+    answer: value<{ readonly origin?: OriginReport | undefined }>(),
+  }),
+  promote: route('DELETE', '/rehearsal', {
+    access: 'administrator',
+    scope: 'cluster',
+    destroys: 'the isolation of a rehearsal',
   }),
 
   // Volumes.

@@ -21,6 +21,7 @@ import { journalStatus } from '../undo/journal-status.ts'
 import { readReboots } from '../upgrade/reboots/records.ts'
 import { ownVersion } from '../platform/files/version.ts'
 import { readReports } from '../upgrade/records.ts'
+import { rehearsalIn } from '../backup/state/objects.ts'
 import { backupStatus } from '../backup/state/scheduled.ts'
 import type { ClusterAccess } from './cluster-access.ts'
 import { anewShownMs } from './limits.ts'
@@ -163,6 +164,7 @@ export interface StatusParts {
 export function statusOf({ store, peer, access, apiPort, journal }: StatusParts): ClusterStatus {
   const { cluster, incarnation, name } = peer.identity.file
   const backup = backupStatus(store)
+  const rehearses = rehearsalIn(store)?.made
   const reach = journal?.reach()
   const rotation = rotationUnderWay(peer.rotation.record(), store.appliedTimeMs())
   const status = clusterStatus({
@@ -180,6 +182,7 @@ export function statusOf({ store, peer, access, apiPort, journal }: StatusParts)
   })
   return {
     ...status, peers, network: readClusterNetwork(store), ...(backup === undefined ? {} : { backup }), ...(reach === undefined || reach.mostBytes === 0 ? {} : { journal: journalStatus(reach) }),
+    ...(rehearses === undefined ? {} : { rehearses }),
     ...(rotation === undefined ? {} : { rotation }),
   }
 }

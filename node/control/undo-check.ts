@@ -1,4 +1,4 @@
-// Before an undo stops services of a project, checks their successors as a deployment does.
+// Before an undo or a restore stops services of a project, checks their successors as a deployment does.
 import type { ProjectObject } from '../deploy/convert/types.ts'
 import { successorBlocked } from '../deploy/rollout/errors.ts'
 import { isWorkload, keyOf, projectOf } from '../deploy/rollout/kinds.ts'
@@ -16,10 +16,14 @@ import { writesOf } from '../undo/writers.ts'
 const servicesIn = (objects: readonly JsonObject[]): readonly ProjectObject[] =>
   objects.map(typed<ProjectObject>).filter((object) => isWorkload(object) && projectOf(object) !== undefined)
 
-/** Returns whether the plan stops any. Throws SHOAL_UNDO_BLOCKED. */
-export async function checkUndo(deps: SessionDeps, plan: UndoPlan): Promise<boolean> {
-  const removed = servicesIn(plan.removals)
-  const projects = Map.groupBy(servicesIn(writesOf(plan)), ({ metadata }) => metadata.namespace ?? '')
+/** Returns whether writing and removing these objects stops any. Throws SHOAL_SUCCESSOR_BLOCKED. */
+export async function checkWrites(
+  deps: SessionDeps,
+  objects: readonly JsonObject[],
+  removals: readonly JsonObject[],
+): Promise<boolean> {
+  const removed = servicesIn(removals)
+  const projects = Map.groupBy(servicesIn(objects), ({ metadata }) => metadata.namespace ?? '')
   let stopsAny = false
   for (const [namespace, writes] of projects) {
     const session = sessionOf(namespace, deps)
@@ -29,10 +33,15 @@ export async function checkUndo(deps: SessionDeps, plan: UndoPlan): Promise<bool
     const successors = plannedSuccessors({ writes, obstacles }, written, running)
     // A trial Pod may belong to another command that is still running.
     const pods = running.pods.filter((pod) => !isTrialPod(pod))
-    await checkSuccessors(session, successors, pods, {}).catch((error: unknown) => {
-      throw successorBlocked.is(error) ? undoBlocked.make({ reason: error.message }) : error
-    })
+    await checkSuccessors(session, successors, pods, {})
     stopsAny ||= successors.length > 0
   }
   return stopsAny
+}
+
+/** Returns whether the plan stops any. Throws SHOAL_UNDO_BLOCKED. */
+export function checkUndo(deps: SessionDeps, plan: UndoPlan): Promise<boolean> {
+  return checkWrites(deps, writesOf(plan), plan.removals).catch((error: unknown) => {
+    throw successorBlocked.is(error) ? undoBlocked.make({ reason: error.message }) : error
+  })
 }

@@ -2,6 +2,7 @@
 // registry.ts lists them. A controller keeps nothing in memory that it could not find again in the API after a crash.
 import type { Clock } from '../base/clock.ts'
 import type { ObjectRanges } from '../base/cluster-network.ts'
+import type { Origin } from '../base/restoring/status.ts'
 import type { MembershipView, TakeoverView } from '../base/views.ts'
 import type { WorkResult } from '../base/work-queue.ts'
 import type { Client } from '../client/client.ts'
@@ -28,6 +29,8 @@ export interface ControllerDeps {
   readonly rootCa: string
   /** The `kid` of new service account tokens; those of other keys end before long. Undefined until it is known. */
   readonly tokenKeyId?: string | undefined
+  /** Set while the cluster rehearses a restore and must not act on the outside. Afterwards all keys are added again. */
+  readonly rehearsal?: (() => Origin | undefined) | undefined
   /** The agreed feature level. */
   readonly featureLevel?: (() => number) | undefined
   /** For how long Pods that say nothing tolerate an unreachable node; 0 when absent. */

@@ -48,6 +48,8 @@ export interface ControllersDeps {
   /** As in ControllerDeps. */
   readonly ranges?: ControllerDeps['ranges']
   /** As in ControllerDeps. */
+  readonly rehearsal?: ControllerDeps['rehearsal']
+  /** As in ControllerDeps. */
   readonly featureLevel?: ControllerDeps['featureLevel']
   /** As in ControllerDeps. */
   readonly defaultTolerationSeconds?: ControllerDeps['defaultTolerationSeconds']
@@ -80,6 +82,8 @@ class ControllersTerm implements Term {
   readonly #ends = new Map<Controller, () => void>()
   /** The wall clock less the boot-time clock, at the last beat. */
   #wallOffsetMs: number | undefined
+  /** A controller may have left work undone because of a rehearsal. */
+  #hasRehearsed = false
   #beat: Timer | undefined
   #starting: Promise<void> = Promise.resolve()
 
@@ -93,6 +97,11 @@ class ControllersTerm implements Term {
     const parts: ControllerDeps = {
       client, clock, informers: this.#informers, membership: deps.membership, takeover: deps.takeover, agreedTimeMs: deps.agreedTimeMs,
       ranges: deps.ranges,
+      rehearsal: () => {
+        const origin = deps.rehearsal?.()
+        this.#hasRehearsed ||= origin !== undefined
+        return origin
+      },
       featureLevel: deps.featureLevel,
       defaultTolerationSeconds: deps.defaultTolerationSeconds,
       refuses: deps.refuses ?? (() => Promise.resolve(false)),
@@ -120,6 +129,7 @@ class ControllersTerm implements Term {
     const beat = (): void => {
       this.#reportProgress()
       this.#followTime()
+      this.#followRehearsal()
     }
     beat()
     this.#beat = every(this.#deps.clock, progressEveryMs, beat)
@@ -169,6 +179,12 @@ class ControllersTerm implements Term {
     const hasMoved = Math.abs(offsetMs - (this.#wallOffsetMs ?? offsetMs)) > timeMovedMs
     this.#wallOffsetMs = offsetMs
     if (hasMoved) for (const [controller, queue] of this.#queues) this.#watchAgain(controller, queue)
+  }
+
+  #followRehearsal(): void {
+    if (!this.#hasRehearsed || this.#deps.rehearsal?.() !== undefined) return
+    this.#hasRehearsed = false
+    for (const [controller, queue] of this.#queues) this.#watchAgain(controller, queue)
   }
 
   /** Says that the loops turn, as long as timers run and the lists are in. */

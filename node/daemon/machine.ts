@@ -239,6 +239,7 @@ export async function runMachine(
       flushState: () => store.flush(),
       rulesInForce: (timeoutMs) => network.whenInForce(timeoutMs),
       waitEndpointOut: (waited, timeoutMs) => network.waitEndpointOut(waited, timeoutMs),
+      isRehearsal: () => network.isRehearsal(),
       admitPod: (uid, addresses) => network.admitPod(uid, addresses),
       preferAddress: (wanted) => network.preferAddress(wanted),
       imageFromPeers: (image, archive, from, pulled) =>

@@ -44,6 +44,8 @@ export interface KubeletDeps {
   readonly waitEndpointOut: (address: string, timeoutMs: number) => Promise<boolean>
   /** Resolves to undefined when network policies hold for a new Pod with these addresses, and to why they don't otherwise: then its containers wait. */
   readonly admitPod?: (uid: string, addresses: readonly string[]) => Promise<string | undefined>
+  /** Whether the cluster rehearses a restore, in which no Pod may act on the outside. */
+  readonly isRehearsal?: () => Promise<boolean>
   /** Tells this machine's network how its Pods are. */
   readonly localReporter?: LocalReporter
   /** Resolves when the local copy of the state, as it is now, would survive a power cut. */

@@ -38,6 +38,7 @@ import { NftDriver } from './proxy/nft-driver.ts'
 import type { PortClaimant } from './proxy/port-claims.ts'
 import { PortFile } from './proxy/port-file.ts'
 import { Proxy } from './proxy/proxy.ts'
+import { RehearsalFilter } from './rehearsal-filter.ts'
 import { stopEach } from './stopping.ts'
 
 export interface NetworkDeps {
@@ -79,6 +80,7 @@ export class Network implements Startable {
   readonly #backend: OverlayBackend
   readonly #overlay: Overlay
   readonly #policies: PolicyEnforcer
+  readonly #rehearsal: RehearsalFilter
   #driver: NftDriver | undefined
   #proxy: Proxy | undefined
   #zone: FollowedZone | undefined
@@ -100,6 +102,7 @@ export class Network implements Startable {
     this.#backOff = new BackOff(deps.clock, shortBackOff(retryDelayMs))
     this.#backend = deps.backend ?? new VxlanBackend()
     this.#overlay = new Overlay({ nodes: deps.informers.of(nodes), backend: this.#backend, clock: deps.clock, logger: deps.logger, ready: ({ name }) => this.#begin(name) }, options)
+    this.#rehearsal = new RehearsalFilter(deps)
     this.#policies = new PolicyEnforcer(deps, options.nodeName, () => this.#overlay.podCidrs())
   }
 
@@ -172,6 +175,7 @@ export class Network implements Startable {
     for (const begun of this.#proxyWaiters.splice(0)) begun()
     await this.#proxy.start()
     await this.#policies.start()
+    this.#endings.push(this.#rehearsal.follow())
     this.#inForce.resolve()
     this.#healthPorts = new HealthPorts(this.#deps, this.#options.nodeName)
     this.#healthPorts.start()
@@ -248,9 +252,14 @@ export class Network implements Startable {
   }
 
   /** Resolves to undefined when the network policies hold for a new Pod of this node with these addresses, and to why they don't otherwise. */
-  admitPod(uid: string, addresses: readonly string[]): Promise<string | undefined> {
+  async admitPod(uid: string, addresses: readonly string[]): Promise<string | undefined> {
     this.#zone?.admit(uid, addresses[0])
-    return this.#policies.admit(uid, addresses)
+    return await this.#policies.admit(uid, addresses) ?? this.#rehearsal.admit()
+  }
+
+  /** Whether Pods are cut off from the outside, because the cluster rehearses a restore. */
+  isRehearsal(): Promise<boolean> {
+    return this.#rehearsal.isActive()
   }
 
   /** Stops following changes and gives up load balancer addresses. Rules stay in force and the edge process serves on: Pods outlive the daemon. */
@@ -264,6 +273,7 @@ export class Network implements Startable {
 
   async #end(): Promise<void> {
     await this.#policies.stop()
+    await this.#rehearsal.stop()
     await this.#stopServices()
   }
 

@@ -2,6 +2,7 @@
 // explanations are loaded only by the peer that reports, and the code that sends with the first message.
 import type { PeerId } from '../../protocol/base/ids.ts'
 import type { PeerRecord } from '../../protocol/engine/types.ts'
+import { rehearsalIn } from '../backup/state/objects.ts'
 import type { Finding } from '../base/findings/finding.ts'
 import type { Startable } from '../base/lifecycle.ts'
 import type { Logger } from '../base/logger.ts'
@@ -40,6 +41,7 @@ export interface PeerMonitor extends Startable {
 }
 
 const topic = 'problems'
+const silentInRehearsal = 'this cluster is a rehearsal, and sends nothing until `shoal promote`'
 
 const fullPeers = (peer: Peer): readonly PeerRecord[] => peer.peers().filter(({ role }) => role === 'peer')
 const namesOf = (records: readonly PeerRecord[]): readonly string[] => records.map(({ name }) => name).sort()
@@ -59,6 +61,8 @@ function viewOf(peer: Peer): ClusterView {
 }
 
 function storedReceivers({ store }: PeerParts): readonly Receiver[] {
+  // A ping from a rehearsal would hide an outage of the original.
+  if (rehearsalIn(store) !== undefined) return []
   const { items } = store.range(`${secretsPrefix}${receiverNamespace}/${receiverPrefix}`)
   return receiversIn(items.map(({ value }): Secret => JSON.parse(Buffer.from(value).toString())))
 }
@@ -117,7 +121,7 @@ export function monitorOf(parts: PeerParts): PeerMonitor {
       problems: async () => ({ ...(await monitor.history()), featureLevel: agreedLevel(store) }),
       testReceiver: async ({ body }) => ({
         sender: peer.identity.file.name,
-        failure: await monitor.test(body.name),
+        failure: rehearsalIn(store) === undefined ? await monitor.test(body.name) : silentInRehearsal,
       }),
     }),
   }

@@ -11,7 +11,8 @@ const at =
 const broken = at('broken')
 const note = at('note')
 
-const forShell = (host: string): string => (host.startsWith('*') ? `'${host}'` : host)
+/** A host as an argument of a command. */
+export const forShell = (host: string): string => (host.startsWith('*') ? `'${host}'` : host)
 const optOut = `To manage the name yourself, annotate its Ingress or route with ${scopeAnnotation}=false.`
 const installLexicon = `On every node, run \`apt install pipx && ${pipxInstall}\` as root.`
 

@@ -1,5 +1,6 @@
 // Stands in for a controller until the Secret with its settings exists, and then loads it. A cluster that does not use
-// the feature pays for the watch of one Secret, and for none of its code.
+// the feature pays for the watch of one Secret, and for none of its code. These controllers act on outside services, so
+// they wait during the rehearsal of a restore.
 import { secrets } from '../client/resource-types.ts'
 import { type Controller, type ControllerDeps, type KeySink, settled } from '../controllers/controller.ts'
 
@@ -7,7 +8,7 @@ const loadKey = 'load'
 
 /** `secret` is a name in kube-system. `load` resolves once the controller's informers have synced. */
 export function onDemand(
-  { informers }: Pick<ControllerDeps, 'informers'>,
+  { informers, rehearsal }: Pick<ControllerDeps, 'informers' | 'rehearsal'>,
   { name, secret }: { readonly name: string; readonly secret: string },
   load: (signal: AbortSignal) => Promise<Controller>,
 ): Controller {
@@ -31,6 +32,7 @@ export function onDemand(
       }
     },
     reconcile: async (key, signal) => {
+      if (rehearsal?.() !== undefined) return settled
       if (loaded !== undefined) return key === loadKey ? settled : loaded.reconcile(key, signal)
       loaded = await load(signal)
       handOver()

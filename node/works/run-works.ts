@@ -2,6 +2,7 @@
 // holds the work. A file of its own so that it is loaded last: no client and no Pod of this machine waits for it.
 import type { Random } from '../../protocol/base/random.ts'
 import type { ApiServer } from '../apiserver/api-server.ts'
+import { rehearsalIn } from '../backup/state/objects.ts'
 import type { Clock } from '../base/clock.ts'
 import type { ObjectRanges } from '../base/cluster-network.ts'
 import type { Startable } from '../base/lifecycle.ts'
@@ -77,6 +78,7 @@ export async function runWorks(
       afterLongTurn,
       ranges,
       defaultTolerationSeconds,
+      rehearsal: () => rehearsalIn(store),
       featureLevel: () => agreedLevel(store),
       refuses: (address, port) => refuses(address, port, signOfLifeMs),
       // The cluster may get another authority.

@@ -16,6 +16,7 @@ import {
   scheduleSecret,
 } from '../backup/schedule.ts'
 import { longPatienceMs, shortPatienceMs } from '../backup/state/limits.ts'
+import { rehearsalIn } from '../backup/state/objects.ts'
 import { type Saved, saveObjects, saveWithVolumes } from '../backup/state/saving.ts'
 import {
   readSchedule,
@@ -87,6 +88,8 @@ class ScheduledBackup implements Controller {
   }
 
   async reconcile(key: string, signal: AbortSignal): Promise<WorkResult> {
+    // Tidying changes only this cluster's objects, and completes a restore.
+    if (key !== tidyKey && rehearsalIn(this.#parts.store) !== undefined) return { againAfterMs: backupLookMs }
     if (key === tidyKey) await this.#tidy()
     else if (key === trialKey) await this.#try(signal)
     else if (key === reportKey) await this.#report()

@@ -67,6 +67,7 @@ export const declaredPackages: Readonly<Record<string, readonly string[]>> = {
   'e2e-loop-disks': powerCuts,
   'e2e-mac': [...sshServer, ...bsdTools, 'git', 'openssl'],
   'e2e-mapped-port': ['miniupnpd-nftables'],
+  'e2e-rehearsal': bind,
   'e2e-move': [...sshServer, 'git', 'openssl'],
   'e2e-packed': ['git'],
   'e2e-digests': ['docker-registry'],

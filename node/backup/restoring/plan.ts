@@ -6,6 +6,7 @@ import { isEqual, mapField, numberIn, stringIn, valueIn, withFields } from '../.
 import { isObject, metadataOf } from '../../objects/encoding.ts'
 import type { Json, JsonObject } from '../../objects/json.ts'
 import { asNew, withOwners } from '../../objects/returning/as-new.ts'
+import { withPresentRehearsal } from '../../objects/returning/rehearsal.ts'
 import { planNode } from './nodes.ts'
 import type { Candidate } from './order.ts'
 import { fitService } from './services.ts'
@@ -84,7 +85,7 @@ function planPresent(key: string, resource: string, before: JsonObject, now: Jso
     valueIn(now, 'metadata', 'deletionTimestamp') !== undefined
   )
     return { kind: 'keep' }
-  const object = setBack(before, now)
+  const object = setBack(withPresentRehearsal(before, now), now)
   const fields = differing(content(object), content(now))
   return fields.length === 0 ? { kind: 'keep' } : { kind: 'change', puts: [{ key, object }], fields }
 }

@@ -4,6 +4,8 @@ import { folderTitle, hostFolderOf } from '../../objects/volumes/host-folders.ts
 import type { StateReader, StoredValue } from '../../store/types.ts'
 import { folderVolumePrefix } from '../folders/volumes.ts'
 import { type Subject, subjectOf } from '../volumes/saving.ts'
+import type { Origin } from '../../base/restoring/status.ts'
+import { rehearsalKey, rehearsalOf } from '../../objects/returning/rehearsal.ts'
 
 export const claimsPrefix = '/registry/core/persistentvolumeclaims/'
 export const volumesPrefix = '/registry/core/persistentvolumes/'
@@ -14,10 +16,18 @@ export const systemSecretsPrefix = '/registry/core/secrets/kube-system/'
 const decoder = new TextDecoder()
 const textOf = ({ value }: StoredValue): string => decoder.decode(value)
 
-function objectAt<T>(store: StateReader, key: string): T | undefined {
+/** The object with this key. */
+export function objectAt<T>(store: StateReader, key: string): T | undefined {
   const stored = store.get(key)
   return stored === undefined ? undefined : JSON.parse(textOf(stored))
 }
+
+/** The objects whose keys begin so. */
+export const objectsUnder = <T>(store: StateReader, prefix: string): readonly T[] =>
+  store.range(prefix).items.map((stored): T => JSON.parse(textOf(stored)))
+
+/** What the cluster rehearses, if anything. */
+export const rehearsalIn = (store: StateReader): Origin | undefined => rehearsalOf(objectAt(store, rehearsalKey))
 
 /** A Node by its name. */
 export const nodeNamed = (store: StateReader, name: string): Node | undefined =>
@@ -29,7 +39,7 @@ export const claimNamed = (store: StateReader, key: string): PersistentVolumeCla
 
 /** The volumes whose names begin so. */
 export const volumesNamed = (store: StateReader, prefix = ''): readonly PersistentVolume[] =>
-  store.range(volumesPrefix + prefix).items.map((stored): PersistentVolume => JSON.parse(textOf(stored)))
+  objectsUnder(store, volumesPrefix + prefix)
 
 /** The host folders that have a volume, under their name in each project. */
 export function folderSubjectsIn(store: StateReader): readonly Subject[] {

@@ -8,7 +8,12 @@ import type { Client } from '../../client/client.ts'
 import { objectsIn, stringIn, stringsIn } from '../../objects/access.ts'
 import type { ClusterRoleBinding, RoleBinding } from '../../objects/generated/rbac-v1.ts'
 import type { JsonObject } from '../../objects/json.ts'
-import { kubeconfigGroup, kubeconfigMostSeconds, teamPaths } from '../../objects/team/settings.ts'
+import {
+  kubeconfigGroup,
+  kubeconfigMostSeconds,
+  kubeconfigUserAnnotation,
+  teamPaths,
+} from '../../objects/team/settings.ts'
 import type { Connection } from '../deploying/connection.ts'
 import { badArgument } from '../errors.ts'
 import { table } from '../table.ts'
@@ -84,7 +89,12 @@ async function grantOf(client: Client, role: string, namespace: string | undefin
 
 async function bind(client: Client, id: string, user: string, { kind, role, namespace }: Grant): Promise<void> {
   const group = kubeconfigGroup(id)
-  const metadata = { name: group, namespace, labels: { [idLabel]: id }, annotations: { 'shoal.dev/user': user } }
+  const metadata = {
+    name: group,
+    namespace,
+    labels: { [idLabel]: id },
+    annotations: { [kubeconfigUserAnnotation]: user },
+  }
   const binding = {
     metadata,
     roleRef: { apiGroup: rbac, kind, name: role },

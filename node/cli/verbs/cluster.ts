@@ -19,6 +19,7 @@ import { askDaemon, findTarget, requireOwnMachine, withPrintedServer } from '../
 import { table } from '../table.ts'
 import { type CliContext, defineVerb, type Flags, jsonFlag } from '../verb.ts'
 import { backupTrialLine, complaintLines, volumeLines } from '../volume-words.ts'
+import { rehearsalNote } from './backups/notes.ts'
 import { renewOwn, sayMadeAnew } from './keys.ts'
 import { leaveCluster, leaveFlags } from './replacing/leaving.ts'
 import { checkKeepsAccess, renewedKubeconfig } from './team/admin-kubeconfig.ts'
@@ -84,6 +85,7 @@ function show(status: ClusterStatus, isVerbose: boolean): readonly string[] {
     ...showPaths(status, isVerbose),
     ...(status.sharedApi === undefined ? [] : ['', `shared API address: ${status.sharedApi}`]),
     ...(status.volumes === undefined ? [] : ['', ...volumeLines(status.volumes, isVerbose), ...complaints]),
+    ...(status.rehearses === undefined ? [] : ['', rehearsalNote(status.rehearses)]),
     ...(status.backup === undefined ? [] : ['', describeBackup(status.backup), backupTrialLine(status.backup)]),
     ...(status.rotation === undefined ? [] : ['', describeRotation(status.rotation)]),
     ...(status.journal === undefined ? [] : ['', journalWords(status.journal)]),

@@ -20,6 +20,7 @@ import { keysRotateVerb } from './keys.ts'
 import { logsVerb } from './logs.ts'
 import { overlayVerb } from './overlay.ts'
 import { recoverVerb } from './recover.ts'
+import { promoteVerb } from './backups/takeover.ts'
 import { restoreVerb } from './restore.ts'
 import { daemonVerb } from './run-daemon.ts'
 import { cpVerb, execVerb, portForwardVerb, runVerb } from './services/access.ts'
@@ -75,6 +76,7 @@ export const verbGroups: readonly VerbGroup[] = [
     verbs: [
       backupVerb,
       restoreVerb,
+      promoteVerb,
       volumeListVerb,
       ...replacingVerbs,
       volumeBackupVerb,

@@ -6,17 +6,23 @@ import { readBackupHead } from '../../backup/file/reader.ts'
 import type { BackupHead } from '../../backup/file/types.ts'
 import { backupPrefix, isBackupName, newestOf } from '../../backup/places/names.ts'
 import { passphraseHeader, placeHeader, type RestoredVolume, type RestoreReport } from '../../base/control.ts'
+import { messageOf } from '../../base/errors.ts'
+import { originalResponds } from '../../control/restoring/errors.ts'
 import { controlRoutes } from '../../control/routes.ts'
 import { sourceAt, type Naming, type Source } from '../backup-places.ts'
 import { confirmed } from '../confirming.ts'
-import { badArgument } from '../errors.ts'
+import { unknownRouteCode } from '../control-client.ts'
+import { badArgument, requestRefused } from '../errors.ts'
 import { askPassphrase, passphraseFlag, passphraseInFile } from '../passphrase.ts'
 import { targetFlags } from '../remote/flags.ts'
 import { requireOwnMachine } from '../target.ts'
+import { clusterTooOld } from '../team/errors.ts'
 import { type CliContext, defineVerb, type Flags, givenFlags } from '../verb.ts'
 import { awaitData } from './backups/filling.ts'
 import { migrationNote } from './backups/notes.ts'
 import { askWithPlace, type SharedPlace, withSharedPlace } from './backups/sharing.ts'
+import { awaitWorkloads } from './backups/starting.ts'
+import { bothActive, isAsked, takeOver, warnOfOriginal } from './backups/takeover.ts'
 
 const restoreFlags = [
   ['--dry-run', 'show what would change, without changing it'],
@@ -26,6 +32,8 @@ const restoreFlags = [
   ['--without-secrets', 'skip Secrets that this cluster cannot decrypt'],
   ['--without-volumes', 'create empty volumes for claims whose data is missing from the backup'],
   ['--node <old=new>', 'restore the host folders of a lost node on this node; repeatable', 'repeatable'],
+  ['--rehearse', 'keep this new cluster passive until `shoal promote`, so that it can run beside the original'],
+  ['--replace', 'take over from the cluster that made the backup, including its DNS records'],
   ['--yes', 'do not ask for confirmation before overwriting existing objects'],
   passphraseFlag,
   ...targetFlags,
@@ -33,7 +41,7 @@ const restoreFlags = [
 type RestoreFlags = Flags<typeof restoreFlags>
 
 /** The flags that a daemon of 0.2.0 would ignore. */
-const needsV2: readonly (keyof RestoreFlags)[] = ['node']
+const needsV2: readonly (keyof RestoreFlags)[] = ['node', 'rehearse', 'replace']
 
 /** While it reads and writes, the daemon says nothing. */
 const silenceMs = 3_600_000
@@ -96,11 +104,11 @@ export function describeRestore(report: RestoreReport, isTrial: boolean): readon
   ]
 }
 
-/** The exit status of a restore that was done, once its claims have their data. */
+/** The exit status of a restore that was done, once its claims have their data and its workloads have started. */
 async function finished(
   context: CliContext,
   flags: RestoreFlags,
-  { failed, volumes = [] }: RestoreReport,
+  { failed, volumes = [], workloads = [], origin }: RestoreReport,
   place?: SharedPlace,
 ): Promise<number> {
   const isFilled = await awaitData(
@@ -109,7 +117,37 @@ async function finished(
     volumes.map(({ claim }) => claim),
     place?.idleMs,
   )
-  return isFilled && failed.length === 0 ? 0 : 1
+  const canRun = await awaitWorkloads(context, flags, workloads)
+  const isComplete = isFilled && canRun && failed.length === 0
+  const isReached = origin === undefined || (await takeOver(context, flags, origin, isComplete))
+  return isComplete && isReached ? 0 : 1
+}
+
+/** The first request, which a person must confirm if the original seems to run. Undefined if they decline. */
+async function askFirst(
+  context: CliContext,
+  flags: RestoreFlags,
+  ask: (unlessAlive: boolean) => Promise<RestoreReport>,
+): Promise<RestoreReport | undefined> {
+  try {
+    const report = await ask(isAsked(flags) && givenFlags(flags, ['replace', 'dryRun']).length === 0)
+    warnOfOriginal(context, report.origin)
+    return report
+  } catch (error) {
+    const code = requestRefused.is(error) ? error.details.code : undefined
+    const newFlags = givenFlags(flags, needsV2)
+    if (code === unknownRouteCode && newFlags.length > 0)
+      throw clusterTooOld.make({ what: `restore ${newFlags.join(' ')}` }, error)
+    if (code !== originalResponds.spec.code) throw error
+    context.err(`warning: ${messageOf(error)}`)
+    context.out(`${bothActive} To test the backup, stop here and use --rehearse.`)
+    return (await confirmed(flags, 'restore', 'both')) ? ask(false) : undefined
+  }
+}
+
+function declined(context: CliContext): number {
+  context.out('Nothing was done.')
+  return 1
 }
 
 /** What is restored. A pipe has neither a source nor a place. */
@@ -126,7 +164,7 @@ async function restore(
 ): Promise<number> {
   const isTrial = flags.dryRun === true
   const headers = { [passphraseHeader]: passphrase, [placeHeader]: place?.fields }
-  const ask = async (mayChange: boolean): Promise<RestoreReport> => {
+  const ask = async (mayChange: boolean, unlessAlive = false): Promise<RestoreReport> => {
     const route = givenFlags(flags, needsV2).length > 0 ? controlRoutes.restoreV2 : controlRoutes.restore
     const request = route.request({
       query: {
@@ -137,6 +175,8 @@ async function restore(
         keys: flags.keys,
         'without-secrets': flags.withoutSecrets,
         'without-volumes': flags.withoutVolumes,
+        rehearse: flags.rehearse,
+        'unless-alive': unlessAlive,
         newest: source?.isChosen,
         nodes: flags.node?.join(','),
       },
@@ -146,7 +186,8 @@ async function restore(
     })
     return askWithPlace(context, flags, request)
   }
-  const first = await ask(flags.yes === true)
+  const first = await askFirst(context, flags, (unlessAlive) => ask(flags.yes === true, unlessAlive))
+  if (first === undefined) return declined(context)
   for (const line of describeRestore(first, isTrial)) context.out(line)
   if (isTrial) return first.failed.length === 0 ? 0 : 1
   if (!first.asks) return finished(context, flags, first, place)
@@ -155,10 +196,7 @@ async function restore(
       argument: '-',
       expected: '--yes or a file, since a pipe cannot be read again after confirmation',
     })
-  if (!(await confirmed(flags, 'restore', 'restore'))) {
-    context.out('Nothing was done.')
-    return 1
-  }
+  if (!(await confirmed(flags, 'restore', 'restore'))) return declined(context)
   const done = await ask(true)
   for (const line of describeRestore(done, false)) context.out(line)
   return finished(context, flags, done, place)
@@ -173,8 +211,12 @@ export const restoreVerb = defineVerb({
     'shoal restore home.backup',
     'shoal restore home.backup --namespace shop --dry-run',
     'shoal restore s3://backups/home',
+    'shoal restore s3://backups/home --rehearse',
   ],
   run: async (context, [given], flags) => {
+    const [contrary] = flags.replace === true ? givenFlags(flags, ['rehearse', 'namespace', 'selector']) : []
+    if (contrary !== undefined)
+      throw badArgument.make({ argument: `--replace ${contrary}`, expected: 'only one of the two' })
     if (flags.keys === true)
       requireOwnMachine(
         context,

@@ -70,6 +70,9 @@ class JobController implements Controller {
     if (job === undefined || (job.spec?.managedBy ?? 'kubernetes.io/job-controller') !== 'kubernetes.io/job-controller') return settled
     const pods = await claimChildren(this.#deps.client, jobType, job, this.#pods)
     if (isFinished(job.status)) return this.#finished(job, pods)
+    // A rehearsal runs the Jobs that are created during it, such as by `shoal run`, but none from the backup.
+    const rehearsal = this.#deps.rehearsal?.()
+    if (rehearsal !== undefined && !(Date.parse(job.metadata.creationTimestamp ?? '') > Date.parse(rehearsal.made))) return settled
     const plan = planJob({ job, pods, nowMs: this.#deps.clock.wallMs() })
     await this.#report(job, plan.status)
     for (const condition of plan.news) this.#tell(job, condition)

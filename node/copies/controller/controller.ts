@@ -97,7 +97,9 @@ export const copiesController =
     const secrets = informers.of(secretType)
     const secretNamed = (name: string | undefined): Secret | undefined =>
       secrets.cache.get(`${copiesNamespace}/${name}`)
-    const hasPlace = (holder: string): boolean => secretNamed(placeSecretOf(holder)) !== undefined
+    // A rehearsal neither copies to the original's bucket nor sweeps it.
+    const hasPlace = (holder: string): boolean =>
+      deps.rehearsal?.() === undefined && secretNamed(placeSecretOf(holder)) !== undefined
     const view = (): SweepView => ({
       cluster: parts.cluster,
       keys: secrets.cache.list().filter(isKey),

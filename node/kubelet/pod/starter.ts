@@ -11,6 +11,7 @@ import { unlessAborted } from '../../base/unless-aborted.ts'
 import { dockerResolverAddress, hasDockerDefaults } from '../../objects/docker/annotations.ts'
 import type { Container, Pod, Secret } from '../../objects/generated/core-v1.ts'
 import { isOptionalInit } from '../../objects/pods/optional-init.ts'
+import { untilPromoted } from '../../objects/returning/rehearsal.ts'
 import { type Lack, lackOf, needsAbilities } from '../abilities.ts'
 import { containerConfigFailed, devicesFailed, isRuntimeNotFound, limitsFailed, nodeUnable, pluginCallFailed, runtimeError, volumeFailed } from '../errors.ts'
 import { keptDeadContainers, postStartMostMs } from '../limits.ts'
@@ -29,6 +30,7 @@ import type { Volumes } from '../volumes/volumes.ts'
 import type { Devices } from '../devices/devices.ts'
 import { lacksProgram } from './passed-over.ts'
 import type { PodAction } from './plan.ts'
+import { remoteVolumeOf } from './remote-volumes.ts'
 import { containerConfig, podLogFolder, sandboxConfig } from '../spec/configs.ts'
 import type { CgroupAbilities } from '../../platform/cgroups.ts'
 import type { SandboxContext } from '../spec/configs.ts'
@@ -74,6 +76,8 @@ export interface StarterDeps extends HandlerDeps {
   readonly heldNow: (podUid: string) => Waiting | undefined
   /** Bounds how many containers are started at the same time. */
   readonly startSlot: <T>(run: () => Promise<T>) => Promise<T>
+  /** Whether the cluster rehearses a restore, in which no Pod may act on the outside. */
+  readonly isRehearsal?: (() => Promise<boolean>) | undefined
   /** Resolves to undefined when network policies hold for the Pod's addresses, and to why they don't otherwise. */
   readonly admitPod?: ((podUid: string, addresses: readonly string[]) => Promise<string | undefined>) | undefined
 }
@@ -163,6 +167,8 @@ export class Starter {
 
   /** Sets up the Pod's volumes, or refreshes them. Throws volumeFailed. */
   async setUpVolumes(view: PodView, objects: PodObjects, signal: AbortSignal): Promise<ReadonlyMap<string, string>> {
+    const remote = await this.#deps.isRehearsal?.() === true ? await remoteVolumeOf(view.pod, objects) : undefined
+    if (remote !== undefined) throw volumeFailed.make({ volume: remote, reason: `the original cluster may be using it. ${untilPromoted}` })
     const machine = this.#deps.machine()
     const context = { objects, signal, podAddresses: view.addresses, hostAddresses: machine.hostAddresses, allocatable: machine.allocatable }
     return this.#deps.volumes.setUp(view.pod, context, neededVolumes(view.pod))
@@ -234,6 +240,10 @@ export class Starter {
 
   /** Has network policies in force for the Pod's addresses; answers why it must wait when they are not. */
   async #admit({ pod, addresses }: PodView): Promise<StartFailure | undefined> {
+    if (specOf(pod).hostNetwork === true && await this.#deps.isRehearsal?.() === true) {
+      const message = `The host network cannot be cut off from the outside. ${untilPromoted}`
+      return { waiting: { reason: 'ContainerCreating', message }, retryAtMs: undefined }
+    }
     const reason = specOf(pod).hostNetwork === true ? undefined : await this.#deps.admitPod?.(identityOf(pod).uid, addresses)
     if (reason === undefined) return undefined
     const message = `Network policies of the Pod are not in force: ${reason}`

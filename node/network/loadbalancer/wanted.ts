@@ -5,8 +5,9 @@ import type { MembershipView } from '../../base/views.ts'
 import { together } from '../../client/informer.ts'
 import type { Informers } from '../../client/informers.ts'
 import { keyOf } from '../../client/object-cache.ts'
-import { endpointSlices, nodes, services } from '../../client/resource-types.ts'
+import { endpointSlices, namespaces, nodes, services } from '../../client/resource-types.ts'
 import { slicesByService } from '../../client/slices-by-service.ts'
+import { apiBalancer } from '../../objects/api-services.ts'
 import type { Node, Service } from '../../objects/generated/core-v1.ts'
 import { guestsIn, isGuestNode } from '../../objects/guest-nodes.ts'
 import { internalAddress, networksAnnotation, nodesByAddress, strangersTo } from '../../objects/node-address.ts'
@@ -14,6 +15,7 @@ import { sameJson } from '../../objects/pods/fnv.ts'
 import { isShutDown } from '../../objects/pods/shutdown.ts'
 import { serviceKeys } from '../../objects/services/endpoints.ts'
 import { isOwnBalancer } from '../../objects/services/load-balancer.ts'
+import { followRehearsal, isRehearsing } from '../rehearsal-filter.ts'
 import { heldAddresses, type RankingInput } from './ranking.ts'
 
 export interface WantedDeps {
@@ -69,6 +71,7 @@ export class WantedAddresses {
     // Asked for now, so that who waits for the first lists waits for these.
     deps.informers.of(services)
     deps.informers.of(nodes)
+    deps.informers.of(namespaces)
   }
 
   /** Tells `changed` whenever `now` may answer something else. The answer ends it. */
@@ -91,6 +94,7 @@ export class WantedAddresses {
         this.#places = undefined
         changed()
       }),
+      followRehearsal(informers, changed),
       membership.onChange(() => {
         this.#members = undefined
         changed()
@@ -123,6 +127,8 @@ export class WantedAddresses {
       if (held.length === 0) this.#addresses.delete(key)
       else this.#addresses.set(key, held)
     }
+    // Restored Services have the original's addresses. That of the API is never restored.
+    if (isRehearsing(informers)) return this.#addresses.get(keyOf({ metadata: apiBalancer })) ?? []
     return [...this.#addresses.values()].flat().sort()
   }
 }

@@ -25,6 +25,9 @@ export const teamPaths = { users: '/shoal/users', audit: '/shoal/audit', oidc: '
  */
 export const kubeconfigGroup = (id: string): string => `shoal:kubeconfig:${id}`
 
+/** On the role bindings of a personal kubeconfig: its user. */
+export const kubeconfigUserAnnotation = 'shoal.dev/user'
+
 /** The fact of such a user that has the id of his kubeconfig. */
 export const kubeconfigFact = 'shoal.dev/kubeconfig'
 

@@ -22,7 +22,7 @@ export function whyLeft({ claim, peer, failure }: FillingVolume, waitedMs: numbe
   return `${claim} gets its data when its Pod has a machine; \`shoal why\` says what that waits for. Keep the backup where it is until then`
 }
 
-/** Waits for these claims, and says what became of each; answers whether none has failed. */
+/** Waits for these claims, and says what became of each; answers whether all have their data. */
 export async function awaitData(
   context: CliContext,
   flags: TargetFlags,
@@ -31,7 +31,6 @@ export async function awaitData(
 ): Promise<boolean> {
   const awaited = new Set(claims)
   const startMs = performance.now()
-  let isWell = true
   let isComplete = true
   const needsCommand = folderIdleMs !== undefined
   const advice = needsCommand ? 'Leave this command running.' : 'This continues if you stop the command.'
@@ -47,11 +46,10 @@ export async function awaitData(
       context.out(said)
       awaited.delete(claim)
       isComplete &&= volume === undefined
-      isWell &&= volume?.failure === undefined
     }
     if (awaited.size > 0) await sleep(lookMs)
   }
-  if (isComplete || !needsCommand) return isWell
+  if (isComplete || !needsCommand) return isComplete
   context.out('The peers can read the backup only while this command runs. Run it again for the remaining volumes.')
   return false
 }

@@ -5,6 +5,7 @@ import { commandFact, sessionFact } from '../../../../node/apiserver/verbs/autho
 import { readBackup } from '../../../../node/backup/file/reader.ts'
 import { createClient } from '../../../../node/client/client.ts'
 import { configMaps, secrets } from '../../../../node/client/resource-types.ts'
+import { setRehearsal } from '../../../../node/control/restoring/takeover.ts'
 import { administrator } from '../../../support/api/api-fixture.ts'
 import type { NodeBench } from '../benches/node.ts'
 import type { Guard, Probe } from '../guard.ts'
@@ -156,11 +157,40 @@ export const stateGuards: readonly Guard<NodeBench>[] = [
   },
   {
     command: 'restore',
+    args: 'whole.backup --replace',
+    role,
+    needs: ['--yes'],
+    unless: ['--dry-run', '--rehearse'],
+    routes: ['POST /restore/v2'],
+    effect: 'overwrites objects, with a flag that 0.2.0 lacks',
+    arrange: async (node) => {
+      await created(node, 'replaced')
+      await node.users.shoal('backup', 'whole.backup')
+      return edited(node, 'replaced')
+    },
+  },
+  {
+    command: 'promote',
+    role,
+    needs: ['--yes'],
+    routes: ['DELETE /rehearsal', 'POST /restore/hosts'],
+    effect: 'lets a rehearsal act as the original',
+    arrange: async (node) => {
+      const host = 'shop.example.org'
+      const status = { version: 1, domains: [], nodes: [], challenges: [], hosts: [{ host, state: 'managed' }] }
+      const metadata = { namespace: 'kube-system', name: 'shoal-dns' }
+      await node.client.resource(configMaps).create({ metadata, data: { status: JSON.stringify(status) } })
+      await setRehearsal(node.client, { made: '2026-01-02T03:04:05Z', endpoints: [], hosts: [host], tasks: [] })
+      return node.changes('/api/v1/namespaces/kube-system')
+    },
+  },
+  {
+    command: 'restore',
     args: 'earlier.backup --selector name=restored',
     role,
     needs: ['--yes'],
     unless: ['--dry-run'],
-    routes: ['POST /restore', 'POST /restore/v2'],
+    routes: ['POST /restore'],
     effect: 'overwrites objects',
     arrange: async (node) => {
       await created(node, 'restored')
