@@ -114,6 +114,8 @@ const restoreRoute = (target: '/restore' | '/restore/v2') =>
       keys: presenceFlag,
       'without-secrets': presenceFlag,
       'without-volumes': presenceFlag,
+      as: optionalText,
+      'replace-data': presenceFlag,
       newest: presenceFlag,
       nodes: optionalText,
       rehearse: presenceFlag,
