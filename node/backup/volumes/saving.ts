@@ -1,4 +1,5 @@
 // Which volumes a backup is to have, how far each of them is, and what people are told of those that it lacks. Pure.
+import { outputMarks } from '../../base/findings/output-marks.ts'
 import type { Node, PersistentVolume, PersistentVolumeClaim } from '../../objects/generated/core-v1.ts'
 import { isUnreachable } from '../../objects/pods/tolerations.ts'
 import { isOwnVolume } from '../../objects/volumes/classes.ts'
@@ -39,6 +40,9 @@ export function subjectOf(
   return { claim: `${namespace}/${name}`, volume }
 }
 
+const withoutInstant =
+  'or stop what writes to it (`shoal stop`) during the backup, or accept a live read with --allow-live'
+
 export type Standing =
   | { readonly kind: 'saved'; readonly copy: Copy }
   | { readonly kind: 'under way' }
@@ -59,7 +63,9 @@ export function standingOf(
   if (home === undefined || isUnreachable(home))
     return { kind: 'held up', reason: `its peer ${homeOf(volume)} is gone` }
   const failure = request === undefined ? undefined : failureOf(volume, request)
-  return failure === undefined ? { kind: 'under way' } : { kind: 'held up', reason: failure.reason }
+  if (failure === undefined) return { kind: 'under way' }
+  const hasChoice = failure.lacksInstant === true && !failure.reason.includes(outputMarks.hook)
+  return { kind: 'held up', reason: hasChoice ? `${failure.reason}; ${withoutInstant}` : failure.reason }
 }
 
 /** One phrase for each volume that a backup lacks. */

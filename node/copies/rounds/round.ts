@@ -320,9 +320,10 @@ export class Round {
     try {
       const saved = await reader.save(destination, instant)
       const { id, isPartial, isLive } = saved
+      const isExact = ![isPartial, isLive].includes(true)
       await this.#checkStill(destination)
       await this.#verify(destination, id)
-      learnt.last = fingerprint === undefined || isPartial === true || isLive === true ? undefined : { id, fingerprint }
+      learnt.last = fingerprint === undefined || !isExact ? undefined : { id, fingerprint }
       draft.add(
         destination,
         { ...saved, at: timestamp(instant.atMs), tags: tags.length === 0 ? undefined : tags },

@@ -57,7 +57,7 @@ export interface RoundOrder {
   readonly learnt: Map<string, Learnt>
   readonly signal: AbortSignal
   /** The volumes that share the instant, and their turns at running restic. */
-  readonly group?: InstantGroup
+  readonly group?: InstantGroup | undefined
   readonly turns?: Slots
 }
 

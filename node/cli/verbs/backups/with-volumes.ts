@@ -19,6 +19,13 @@ const silenceMs = 24 * 3_600_000
 /** A number of images that no registry has, in words. */
 export const imagesText = (count: number): string => `${count} built or loaded ${count === 1 ? 'image' : 'images'}`
 
+/** The projects whose data has several instants: it is on several nodes, or a copy had to be repeated. */
+function projectsApart(volumes: SavedReport['volumes']): readonly string[] {
+  const withData = volumes.filter(({ sizeBytes }) => sizeBytes > 0)
+  const projects = Map.groupBy(withData, ({ claim }) => claim.slice(0, claim.indexOf('/')))
+  return [...projects].filter(([, own]) => new Set(own.map(({ at }) => at)).size > 1).map(([name]) => name)
+}
+
 /** What the backup has, and what it lacks. */
 export function describeWithVolumes(
   { name, sizeBytes, objects, newest, volumes, lacks, uncovered, images = 0, imageLacks = [] }: SavedReport,
@@ -32,6 +39,7 @@ export function describeWithVolumes(
     `${objects} ${objects === 1 ? 'object' : 'objects'} as of ${newest} are in ${name} in ${to} (${sizeText(sizeBytes)})`,
     ...volumes.map((volume) => `  with the data of ${volume.claim} as of ${volume.at} (${sizeText(volume.sizeBytes)})`),
     ...volumes.filter(({ isLive }) => isLive).map(({ claim }) => `  ${claim} was read live, not at one instant`),
+    ...projectsApart(volumes).map((project) => `  the volumes of ${project} are not all from the same instant`),
     ...lacks.map((lack) => `  WITHOUT the data of ${lack}`),
     ...(uncovered === undefined ? [] : [`  WITHOUT ${uncovered}`]),
     ...(images === 0 ? [] : [`  with ${imagesText(images)}`]),

@@ -1,5 +1,6 @@
 // A backup names a copy of a volume as current only if it was taken for this backup and lies in the place.
 import { deepEqual, ok, rejects } from 'node:assert/strict'
+import { outputMarks } from '../../../../node/base/findings/output-marks.ts'
 import { volumesLookMs } from '../../../../node/backup/state/limits.ts'
 import { saveVolumes } from '../../../../node/backup/state/saving-volumes.ts'
 import { folderVolumeName } from '../../../../node/backup/folders/volumes.ts'
@@ -153,6 +154,17 @@ describe('backup / state / saving volumes', () => {
       })
       deepEqual(await save(copied, failed), [undefined, 'no restic', 1 + patienceLooks])
     })
+
+    for (const [reason, offers] of [
+      ['no room', ['shoal stop', '--allow-live']],
+      [`${outputMarks.hook}failed`, null],
+    ] as const) {
+      it(`offers ${offers?.join(' or ') ?? 'nothing'} if there is no instant: ${reason}`, async () => {
+        const failure = { holder: bucketHolder, kind: 'volume', reason, tries: 1, lacksInstant: true } as const
+        const [, lack] = await save(copied, (tags) => ({ failures: [{ ...failure, tags }] }))
+        deepEqual(String(lack).match(/shoal stop|--allow-live/g), offers)
+      })
+    }
 
     it('takes no copy of a volume that is being filled, but names its source', async () => {
       const annotations = fillingFrom([{ ...earlier, holder: bucketHolder, repository }])

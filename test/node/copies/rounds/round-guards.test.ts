@@ -2,6 +2,7 @@
 import { deepEqual, equal, match, ok, rejects } from 'node:assert/strict'
 import { mkdirSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
+import { mock } from 'node:test'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { persistentVolumes } from '../../../../node/client/resource-types.ts'
 import { copyDamaged, holderFailed, holderFull, resticFailed } from '../../../../node/copies/errors.ts'
@@ -17,6 +18,9 @@ import type { ReadOutcome } from '../../../../node/copies/reading/plan.ts'
 import { copyHealthOf } from '../../../../node/why/volumes/copy-health.ts'
 import { Repositories } from '../../../../node/copies/repositories.ts'
 import type { Extracted } from '../../../../node/copies/restic/restic.ts'
+import { VolumeReader } from '../../../../node/copies/rounds/reader.ts'
+import { InstantGroup } from '../../../../node/kubelet/volumes/instant/group.ts'
+import { folderVolume } from '../../../../node/objects/volumes/host-folders.ts'
 import { Round } from '../../../../node/copies/rounds/round.ts'
 import type { Learnt, RoundDeps } from '../../../../node/copies/rounds/types.ts'
 import type { CopyAssignment } from '../../../../node/copies/model/assignment.ts'
@@ -42,6 +46,10 @@ describe('copies / rounds / guards', () => {
   interface Circumstances extends Partial<CopyAssignment> {
     readonly laterMs?: number
     readonly fingerprint?: string
+    /** Has the volume read in place, when it has this fingerprint. */
+    readonly tracked?: string
+    readonly group?: InstantGroup
+    readonly hostPath?: string
     readonly bytes?: number
     /** What a trial read comes to. */
     readonly read?: ReadOutcome | (() => Promise<ReadOutcome>)
@@ -54,6 +62,9 @@ describe('copies / rounds / guards', () => {
   async function round({
     laterMs = 1000,
     fingerprint,
+    tracked,
+    group,
+    hostPath,
     bytes = 1000,
     read,
     trial,
@@ -83,6 +94,11 @@ describe('copies / rounds / guards', () => {
       }
       return { holder, repository, files, restic }
     }
+    let present = fingerprint
+    const readAhead: VolumeReader['readAhead'] = async ({ holder }, _live, equalCopy) => {
+      called(`${holder} ${equalCopy === undefined ? 'read' : 'reuse'}`)
+      return []
+    }
     const deps: RoundDeps = {
       ...bench.deps,
       repositories,
@@ -93,11 +109,16 @@ describe('copies / rounds / guards', () => {
           return [typeof read === 'function' ? await read() : read]
         },
       },
-      fingerprint: async () => fingerprint,
+      fingerprint: async () => present,
       instants: {
         ...instants,
         whenUnused: async () => called('wait for Pods'),
         use: async (volume, wish, read) => {
+          if (tracked !== undefined) {
+            present = tracked
+            mock.method(VolumeReader.prototype, 'readAhead', readAhead)
+            await wish.readAhead?.({ folder: bench.folder, changing: [] }).finally(() => mock.reset())
+          }
           called(wish.hook === undefined ? 'instant' : 'hook and instant')
           const result = await instants.use(volume, wish, read)
           if ('release' in on) called('release')
@@ -111,7 +132,10 @@ describe('copies / rounds / guards', () => {
       holder,
       tags: assignment.requests.filter(({ to }) => to === holder).map(tagOf),
     }))
-    await new Round(deps, { volume: bench.volume, assignment, deliveries, learnt, signal: abort.signal }).run()
+    const { spec } =
+      hostPath === undefined ? bench.volume : folderVolume('v', { node: 'a', path: hostPath, namespaces: [] })
+    const volume = { ...bench.volume, spec }
+    await new Round(deps, { volume, assignment, deliveries, learnt, group, signal: abort.signal }).run()
   }
 
   async function rounds(count: number, circumstances: Circumstances = {}): Promise<void> {
@@ -373,6 +397,51 @@ describe('copies / rounds / guards', () => {
       bench.api.repair()
       await round({ fingerprint: 'other' })
       deepEqual(calls, ['instant', 'b backup'])
+    })
+  })
+
+  describe('reading in place', () => {
+    it('builds on the last copy only if the volume still equals it once changes are tracked', async () => {
+      await round({ fingerprint: 'same' })
+      await round({ fingerprint: 'same', tracked: 'same', requests: [move] })
+      deepEqual(calls, ['b reuse', 'instant', 'b backup'])
+      await round({ fingerprint: 'same', tracked: 'other', requests: [move] })
+      deepEqual(calls, ['b read', 'instant', 'b backup'])
+    })
+
+    it('goes on without a holder that fails, and freezes no Pod if none is left', async () => {
+      await round({ holders: ['b', 'c'] })
+      await round({ holders: ['b', 'c'], tracked: '', on: { 'b read': unreachable } })
+      deepEqual([calls, failures()], [['b read', 'c read', 'instant', 'c backup'], ['b holder']])
+      await round({ tracked: '', on: { 'b read': damaged } })
+      deepEqual([calls, failures(), damages().includes(damaged.message)], [['b read'], ['b holder'], true])
+    })
+
+    it('never takes a copy with exclusions for that of the unchanged volume', async () => {
+      await round({ fingerprint: 'same', requests: [{ ...move, exclude: ['*.tmp'] }] })
+      await round({ fingerprint: 'same' })
+      deepEqual(calls, ['instant', 'b backup'])
+    })
+
+    it('trusts no fingerprint for a host folder', async () => {
+      await rounds(2, { fingerprint: 'same', hostPath: import.meta.dirname })
+      deepEqual(calls, ['instant', 'b backup'])
+    })
+
+    for (const hasChanged of [true, false]) {
+      it(`takes ${hasChanged ? 'an' : 'no'} instant of an unchanged volume if its project does`, async () => {
+        await round({ fingerprint: 'same' })
+        const group = new InstantGroup(['v', 'other'])
+        await Promise.all([group.isNeeded('other', hasChanged, abort.signal), round({ fingerprint: 'same', group })])
+        equal(calls.includes('instant'), hasChanged)
+      })
+    }
+
+    it('tells its project that it has changed, and holds up nobody afterwards', async () => {
+      const group = new InstantGroup(['v', 'other'])
+      const [isNeeded] = await Promise.all([group.isNeeded('other', false, abort.signal), round({ group })])
+      ok(isNeeded)
+      await group.reach('read', 'other', AbortSignal.timeout(100))
     })
   })
 

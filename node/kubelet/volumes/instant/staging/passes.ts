@@ -135,8 +135,13 @@ export class Passes {
 
   /** The pass while nobody writes: after it the two are equal. Throws noInstant. */
   last(): void {
-    const failure = copyRest(this.#scope.parent, this.#copyUndisturbed())
-    if (failure !== undefined) throw this.#refusal('other', `rsync failed: ${failure}`)
+    for (let count = 1; ; count++) {
+      const disturbed = this.#copyAll()
+      if (disturbed === undefined) return
+      if (count < maxLastPasses) continue
+      const path = bytesOf(disturbed.slice(this.#volume.length + 1)).toString()
+      throw this.#refusal('other', `a process outside its Pods keeps changing ${JSON.stringify(path || '.')}`)
+    }
   }
 
   /** Leaves what is known for the next instant. */
@@ -145,18 +150,15 @@ export class Passes {
     this.#isNoted = true
   }
 
-  #copyUndisturbed(): Changes {
-    for (let count = 1; ; count++) {
-      const plan = this.#plan()
-      const copied = new Set(
-        this.#copyContent(plan, (path, { size }) => size < cloneLeastBytes || this.#compared.has(path)),
-      )
-      const [disturbed] = plan.changed.find((change) => !copied.has(change) || !this.#isAsListed(...change)) ?? []
-      if (disturbed === undefined) return plan.changed
-      if (count < maxLastPasses) continue
-      const path = bytesOf(disturbed.slice(this.#volume.length + 1)).toString()
-      throw this.#refusal('other', `a process outside its Pods keeps changing ${JSON.stringify(path || '.')}`)
-    }
+  /** Answers a path that has changed meanwhile, if any has. */
+  #copyAll(): string | undefined {
+    const plan = this.#plan()
+    const isToCompare = (path: string, { size }: Entry): boolean => size < cloneLeastBytes || this.#compared.has(path)
+    const copied = new Set(this.#copyContent(plan, isToCompare))
+    const failure = copyRest(this.#scope.parent, [...copied])
+    const [disturbed] = plan.changed.find((change) => !copied.has(change) || !this.#isAsListed(...change)) ?? []
+    if (disturbed === undefined && failure !== undefined) throw this.#refusal('other', `rsync failed: ${failure}`)
+    return disturbed
   }
 
   #isAsListed(path: string, listed: Entry): boolean {

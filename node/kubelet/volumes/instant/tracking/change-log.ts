@@ -34,6 +34,7 @@ export class ChangeLog {
   readonly #isExcluded: (path: string) => boolean
   readonly #maxWatches: number
   readonly #inotify = new Inotify()
+  readonly #polling = setInterval(() => this.#readEvents(), eventsPollMs).unref()
   readonly #changes: Changes = new Map()
   readonly #pathsByWatch = new Map<number, string>()
   /** The watched directories, each with its ctime at the start. It is undefined once an event explains another. */
@@ -56,7 +57,6 @@ export class ChangeLog {
     // Once its dirty pages are written, a write through mmap sets a file's ctime again.
     execFileSync('sync', ['--file-system', this.#volume, ...(await this.#mountsBelow())])
     if (statfsSync(this.#volume).type === tmpfsType) this.#add(this.#volume)
-    setInterval(() => this.#readEvents(), eventsPollMs).unref()
     await this.#watchAll()
     this.#addOpenFiles(pids, busyFileMs)
     // The next change of a directory must give it another ctime.
@@ -84,6 +84,11 @@ export class ChangeLog {
     if (this.#hasGaps || linked.length > 0) await this.scan()
     for (const inode of linked) this.#scannedInodes.add(inode)
     return [...pathsOf(this.#changes)]
+  }
+
+  [Symbol.dispose](): void {
+    clearInterval(this.#polling)
+    this.#inotify.close()
   }
 
   async #mountsBelow(): Promise<readonly string[]> {

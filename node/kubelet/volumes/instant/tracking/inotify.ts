@@ -1,5 +1,5 @@
 // inotify(7). Node's own watcher does not report lost events or closed files, and cannot be read to its end on demand.
-import { constants, readFileSync, readSync } from 'node:fs'
+import { closeSync, constants, readFileSync, readSync } from 'node:fs'
 import koffi from 'koffi'
 import { expecting } from '../../../../platform/failures.ts'
 
@@ -37,7 +37,7 @@ export interface WatchEvent {
 /** How many watches all programs of one user may have. */
 export const maxUserWatches = (): number => Number(readFileSync('/proc/sys/fs/inotify/max_user_watches', 'utf8'))
 
-/** One instance, which lasts as long as the process. Paths and names are Latin-1. */
+/** One instance. Paths and names are Latin-1. */
 export class Inotify {
   readonly #descriptor: number = init(constants.O_NONBLOCK)
   readonly #buffer = Buffer.allocUnsafeSlow(256 * 1024)
@@ -61,6 +61,10 @@ export class Inotify {
         at = end
       }
     } while (length > buffer.length - maxEventBytes)
+  }
+
+  close(): void {
+    if (this.#descriptor >= 0) closeSync(this.#descriptor)
   }
 
   #read(): number {

@@ -13,9 +13,21 @@ import { makeClaim, makeUser } from '../../../../support/volumes/volume-fixtures
 const own = { name: 'v', folder: '/volumes/v' }
 
 /** `path`: where this daemon has set up the Pod's volume, if it has. `bound`: the volume of its claim. */
-async function isAwaited({ path = '', bound = '', isRunning = true, api = new FakeApi() }): Promise<boolean> {
+async function isAwaited({
+  path = '',
+  bound = '',
+  isRunning = true,
+  api = new FakeApi(),
+  hostPath = '',
+}): Promise<boolean> {
   if (bound !== '') api.put('/api/v1/namespaces/default/persistentvolumeclaims', makeClaim({ volumeName: bound }))
   const { metadata, spec } = makeUser('data', 'a')
+  const volumes = [
+    { name: 'scratch', emptyDir: {} },
+    { name: 'host', hostPath: { path: '/srv/shop' } },
+    ...(spec?.volumes ?? []),
+  ]
+  const containers = [{ name: 'app', volumeMounts: [{ name: 'host', mountPath: '/data' }] }]
   const deps: UsersDeps = {
     client: createClient(api),
     runtime: {
@@ -23,16 +35,14 @@ async function isAwaited({ path = '', bound = '', isRunning = true, api = new Fa
       containerPid: async () => undefined,
       execSync: () => Promise.reject(new Error('no hook')),
     },
-    pods: async () => [
-      { metadata, spec: { containers: [], volumes: [{ name: 'scratch', emptyDir: {} }, ...(spec?.volumes ?? [])] } },
-    ],
+    pods: async () => [{ metadata, spec: { containers, volumes } }],
     ready: () => ({
       get: () => (path === '' ? undefined : { path, plugin: 'local-path', claim: undefined }),
     }),
     groupOf: async () => undefined,
   }
   try {
-    await awaitStops(deps, own, AbortSignal.abort())
+    await awaitStops(deps, hostPath === '' ? own : { ...own, folder: hostPath, isHostPath: true }, AbortSignal.abort())
     return false
   } catch (error) {
     // Only a pause looks at the signal.
@@ -49,6 +59,11 @@ describe('kubelet / volumes / instant / volume users', () => {
   it('waits for none that has stopped or has another volume', async () => {
     for (const pod of [{ bound: 'v', isRunning: false }, { bound: 'v', path: '/volumes/w' }, { bound: 'w' }, {}])
       equal(await isAwaited(pod), false)
+  })
+
+  it('waits for a Pod that writes in or above a host folder', async () => {
+    const folders = ['/srv', '/srv/shop/uploads', '/srv/shop2']
+    deepEqual(await Promise.all(folders.map((hostPath) => isAwaited({ hostPath }))), [true, true, false])
   })
 
   it('does not take a volume for unused because the API is away', async () => {
