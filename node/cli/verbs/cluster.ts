@@ -48,12 +48,13 @@ async function readStatus(context: CliContext, flags: StatusFlags): Promise<Clus
 }
 
 /** Whether the schedule holds, in a line. */
-function describeBackup({ to, every, saved, sizeBytes, volumes, unthinned, failed, reason }: BackupStatus): string {
+function describeBackup({ to, every, saved, sizeBytes, volumes, uncovered, unthinned, failed, reason }: BackupStatus): string {
   const data = volumes === undefined ? '' : `, and ${volumes} ${volumes === 1 ? 'volume' : 'volumes'}`
   const last = saved === undefined ? 'none yet' : `the last one at ${saved} (${sizeText(sizeBytes ?? 0)}${data})`
   const failure = failed === undefined ? [] : [`FAILED at ${failed}: ${reason}`]
   const piling = unthinned === undefined ? [] : [`older ones stay: ${unthinned}`]
-  return `backups to ${to} every ${every}: ${[last, ...failure, ...piling].join('; ')}`
+  const without = uncovered === undefined ? [] : [`WITHOUT ${uncovered}`]
+  return `backups to ${to} every ${every}: ${[last, ...failure, ...piling, ...without].join('; ')}`
 }
 
 /** How far the replacement of the keys is, in a line. */

@@ -63,6 +63,10 @@ describe('backup / file / damage', () => {
     )
   })
 
+  it('adds no fields to a file without host folders', async () => {
+    deepEqual(Object.keys(await read(fileOf(entry, end))), ['head', 'entries', 'keys', 'volumes'])
+  })
+
   it('keeps what is wanted, up to a size', async () => {
     const mostBytes = JSON.stringify(entry).length
     deepEqual((await read(fileOf(entry, end), undefined, { mostBytes })).head, about)
