@@ -40,7 +40,8 @@ import { keptBy } from './peer/records.ts'
 import type { PeerThread } from './peer/thread/worker-thread.ts'
 import { systemClock } from './platform/clock.ts'
 import { keepCodeAfterStart } from './platform/linked/kept-code.ts'
-import { releaseMemory } from './platform/memory/release.ts'
+import { limitGarbage } from './platform/memory/garbage-limit.ts'
+import { releaseMemory, trimAllocator } from './platform/memory/release.ts'
 import { keepShells } from './platform/processes.ts'
 import { stateDamaged } from './store/errors.ts'
 import { Journal } from './store/journal/journal.ts'
@@ -342,6 +343,7 @@ class Daemon {
   #afterStart(): void {
     const { clock, logger } = this.#ground
     keepCodeAfterStart()
+    limitGarbage(() => void trimAllocator(logger.child('daemon')))
     const timer = releaseMemory(clock, logger.child('daemon'))
     this.#running.push({ start: () => Promise.resolve(), stop: () => Promise.resolve(timer.cancel()) })
   }

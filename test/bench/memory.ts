@@ -21,8 +21,6 @@ import { until } from './parts/uptime/site.ts'
 
 const nodeBytes = 2 ** 30
 const maxMiB = 350
-/** scrypt takes this for a moment, for the key of each encrypted backup. */
-const keyDerivationMiB = 128
 const readEveryMs = 1_000
 const readingsPerMinute = 60_000 / readEveryMs
 /** A process may end while it is read. */
@@ -72,7 +70,7 @@ function memoryFigures(round: number, busy: readonly Memory[], filling: readonly
   return [
     count(`${name}, sustained`, sustained(busy.map(ownMiB)), 'MiB', { atMost: maxMiB }),
     count(`${name}, with full history and log`, all.at(-1) ?? Number.NaN, 'MiB', { atMost: maxMiB }),
-    count(`${name}, peak`, Math.max(...all), 'MiB', { atMost: maxMiB + keyDerivationMiB }),
+    count(`${name}, peak`, Math.max(...all), 'MiB', { atMost: maxMiB }),
     shown(
       `round ${round}: with restic and other programs, sustained`,
       sustained(busy.map(({ total }) => total)),

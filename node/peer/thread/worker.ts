@@ -1,6 +1,7 @@
 // The peer thread's entry. The thread of the log is started first of all, so that it loads beside the half a thousand modules
 // of this one: a daemon that was killed must be back before it counts as dead.
 import { keepInterfaces } from '../../platform/kernel/interfaces.ts'
+import { limitGarbage } from '../../platform/memory/garbage-limit.ts'
 import { comeFirst } from '../../platform/priority.ts'
 import { startLogWriter } from '../../store/log/writer-thread.ts'
 
@@ -9,4 +10,5 @@ comeFirst()
 // libp2p asks for them, and whoever waits for the kernel is silent meanwhile.
 keepInterfaces()
 const logWriter = startLogWriter()
+limitGarbage()
 void import('./run-peer.ts').then(({ runPeer }) => runPeer(logWriter))

@@ -8,6 +8,8 @@ import { GroupFiles, kernelFiles } from '../kernel/headroom.ts'
 const ampleBytes = 4 * 2 ** 30
 /** Smaller caches would save little, and cause more relists and snapshots. */
 const minShare = 0.25
+/** Between the usual sizes of 1 and 2 GiB, of which the kernel keeps a part. */
+const smallBytes = 1.5 * 2 ** 30
 
 /**
  * The machine's memory, or the lowest limit of this process's cgroup and its ancestors. `process.constrainedMemory`
@@ -24,6 +26,9 @@ export function memoryCapacityBytes(machineBytes = totalmem(), read = kernelFile
     if (group === '/') return bytes
   }
 }
+
+/** Whether memory is so short that it is worth spending CPU time to avoid peaks. */
+export const isSmallNode = (capacityBytes = memoryCapacityBytes()): boolean => capacityBytes < smallBytes
 
 /** Reduces the limit of a cache on a small machine. Not for limits beyond which something is refused. */
 export function scaledToMemory(fullLimit: number, capacityBytes = memoryCapacityBytes()): number {

@@ -4,6 +4,7 @@ import { parentPort, receiveMessageOnPort } from 'node:worker_threads'
 import { required } from '../../../protocol/base/assert.ts'
 import { ShoalError } from '../../base/errors.ts'
 import { keepCodeAfterStart } from '../../platform/linked/kept-code.ts'
+import { limitGarbage } from '../../platform/memory/garbage-limit.ts'
 import { recoveredPartBytes } from '../limits.ts'
 import { decodeBatch, takeParts } from './batch.ts'
 import { realFileCalls } from './file-calls.ts'
@@ -69,6 +70,7 @@ function attempt(ids: readonly number[], act: () => void): void {
 }
 
 keepCodeAfterStart()
+limitGarbage()
 // Nothing else comes before the answer to this.
 port.once('message', (start: WriterStart) => {
   const files = open(start)

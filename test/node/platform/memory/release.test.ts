@@ -32,6 +32,31 @@ describe('platform / memory / release', () => {
     ok(Number(printed) <= 0.5, printed)
   })
 
+  it('limits unused buffers on a small node, which V8 does not', () => {
+    const peakMiB = (isSmall: boolean): number => {
+      const printed = run(
+        `
+        import { mock } from 'node:test'
+        import { limitGarbage } from '${import.meta.resolve('../../../../node/platform/memory/garbage-limit.ts')}'
+        mock.timers.enable({ apis: ['setInterval'] })
+        limitGarbage(undefined, ${isSmall})
+        gc()
+        const before = process.memoryUsage().arrayBuffers
+        let peak = 0
+        for (let turn = 0; turn < 100; turn++) {
+          Buffer.alloc(2 ** 20)
+          peak = Math.max(peak, process.memoryUsage().arrayBuffers - before)
+          mock.timers.tick(100)
+        }
+        console.log(peak / 2 ** 20)`,
+        [...daemonFlags, '--no-concurrent-array-buffer-sweeping', '--no-warnings'],
+      )
+      return Number(printed)
+    }
+    ok(peakMiB(true) < 16)
+    ok(peakMiB(false) > 24)
+  })
+
   it('works in a daemon that an earlier `shoal up` starts without the flags', () => {
     equal(run('collectGarbage(); console.log(typeof gc)', []), 'undefined\n')
   })
