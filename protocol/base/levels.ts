@@ -55,3 +55,6 @@ export const rehearsalLevel = 11
 
 /** Every node backs up and restores host folders, and leaves excluded files out. */
 export const hostFoldersLevel = 11
+
+/** Every member opens backups whose key was derived with little memory. */
+export const lowMemoryKeysLevel = 11

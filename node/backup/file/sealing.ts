@@ -3,6 +3,7 @@
 // another file.
 import { createCipheriv, createDecipheriv, randomBytes, scrypt } from 'node:crypto'
 import { Slots } from '../../base/slots.ts'
+import { isSmallNode } from '../../platform/memory/capacity.ts'
 import { backupDamaged, badPassphrase } from '../errors.ts'
 import { passphraseCost, passphraseCostMost, passphraseLeast } from '../limits.ts'
 import type { Seal } from './types.ts'
@@ -17,6 +18,10 @@ export const lowMemoryCost = 14
 const lowMemoryPasses = 5
 /** Each can take 128 MiB, and a small node has no room for several. */
 const derivations = new Slots(1)
+
+/** The cost for new keys on a node with this much memory. */
+export const affordableCost = (capacityBytes?: number): number =>
+  isSmallNode(capacityBytes) ? lowMemoryCost : passphraseCost
 
 /** Throws SHOAL_BAD_PASSPHRASE for one that is too short. */
 export function checkPassphrase(passphrase: string): void {

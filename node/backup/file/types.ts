@@ -8,7 +8,9 @@ import type { BackupImages } from './images.ts'
  * The newest format; this version reads every earlier one. A backup without volumes is written in the first, which all
  * releases read.
  */
-export const formatVersion = 2
+export const formatVersion = 3
+/** For a backup with volumes, unless its key has the low memory cost, which needs the third. */
+export const volumesVersion = 2
 export const firstVersion = 1
 
 /** The first line, up to the version. */

@@ -7,7 +7,7 @@ import { promisify } from 'node:util'
 import { constants, zstdCompress } from 'node:zlib'
 import { frameBytes } from '../limits.ts'
 import { type BackupImages, imagesVersion } from './images.ts'
-import { keyOf, newSeal, sealFrame } from './sealing.ts'
+import { keyOf, lowMemoryCost, newSeal, sealFrame } from './sealing.ts'
 import {
   type BackupEntry,
   type BackupHead,
@@ -16,6 +16,7 @@ import {
   firstVersion,
   formatVersion,
   signature,
+  volumesVersion,
 } from './types.ts'
 
 const compress = promisify(zstdCompress)
@@ -38,6 +39,8 @@ function markOf(lengthBytes: number): Buffer {
 
 export interface Sealing {
   readonly passphrase: string
+  /** See `Seal`. */
+  readonly cost?: number | undefined
   readonly keys?: BackupKeys | undefined
   /** Those that the head counts. Their keys are Secrets, and so a backup with volumes is always sealed. */
   readonly volumes?: readonly BackupVolume[] | undefined
@@ -52,8 +55,10 @@ export async function* writeBackup(
   rest?: () => Promise<void>,
   images?: BackupImages,
 ): AsyncGenerator<Uint8Array> {
-  const seal = sealing === undefined ? undefined : newSeal(sealing.passphrase)
-  const version = about.volumes === undefined ? firstVersion : formatVersion
+  const seal = sealing === undefined ? undefined : newSeal(sealing.passphrase, sealing.cost)
+  const contentVersion = about.volumes === undefined ? firstVersion : volumesVersion
+  // Earlier releases would derive another key, and blame the passphrase.
+  const version = seal?.cost === lowMemoryCost ? formatVersion : contentVersion
   const head = Buffer.from(
     `${signature}${version}\n${JSON.stringify({ ...about, ...(seal === undefined ? {} : { seal }) })}\n`,
   )

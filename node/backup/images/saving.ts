@@ -2,8 +2,12 @@
 import { messageOf } from '../../base/errors.ts'
 import type { ClusterImages } from '../../images/model/contents.ts'
 import type { Descriptor } from '../../objects/images/documents.ts'
+import { failureCode } from '../../platform/failures.ts'
+import { isSmallNode } from '../../platform/memory/capacity.ts'
 import type { BackupImage, BackupImages } from '../file/images.ts'
+import { readBackup } from '../file/reader.ts'
 import { saveImageList } from '../places/image-lists.ts'
+import { clusterPrefix, madeMs } from '../places/names.ts'
 import type { Place } from '../places/types.ts'
 import { blobKeyOf, SealedBlobs } from './blobs.ts'
 import type { NamedImages } from './named.ts'
@@ -15,6 +19,8 @@ export interface ImagesOrder {
   /** The name of its file. */
   readonly backup: string
   readonly passphrase: string
+  /** By default, what this process may use. */
+  readonly memoryBytes?: number
   /** Throws if the backup is no longer wanted. */
   readonly check?: (() => void) | undefined
 }
@@ -30,6 +36,25 @@ async function describe(images: ClusterImages, image: BackupImage): Promise<Back
   }
 }
 
+/** The key of the blobs, if the newest backup has it under the same passphrase. Deriving it again takes 128 MiB. */
+async function recordedKey({ place, cluster, passphrase }: ImagesOrder): Promise<Buffer | undefined> {
+  try {
+    const newest = (await place.list(clusterPrefix(cluster))).findLast(({ name }) => madeMs(name) !== undefined)
+    if (newest === undefined) return undefined
+    const content = await place.open(newest.name)
+    const { head, images } = await readBackup(content, passphrase, { keeps: () => false }).finally(() =>
+      content.destroy(),
+    )
+    // Anybody who can write to the place could have put a key into a file that is not sealed.
+    const isAuthentic = head.seal !== undefined && head.cluster === cluster
+    return isAuthentic && images?.key !== undefined ? Buffer.from(images.key, 'base64') : undefined
+  } catch (error) {
+    // A backup that is damaged, unavailable or has another passphrase must not prevent the next one.
+    if (failureCode(error) !== undefined) return undefined
+    throw error
+  }
+}
+
 /** An image that cannot be saved is listed with the cause, and keeps nothing else from being saved. */
 export async function saveImages(images: ClusterImages, named: NamedImages, order: ImagesOrder): Promise<BackupImages> {
   const { place, cluster, backup, passphrase, check } = order
@@ -37,7 +62,8 @@ export async function saveImages(images: ClusterImages, named: NamedImages, orde
   for (const image of named.own(await images.held())) described.push(await describe(images, image))
   if (described.length === 0) return { list: [] }
 
-  const key = await blobKeyOf(cluster, passphrase)
+  const known = isSmallNode(order.memoryBytes) ? await recordedKey(order) : undefined
+  const key = known ?? (await blobKeyOf(cluster, passphrase))
   const blobs = new SealedBlobs(place, cluster, key)
   const wanted = new Map(described.flatMap(blobsOf).map((blob) => [blobs.fileOf(blob), blob]))
   await saveImageList(place, cluster, backup, [...wanted.keys()])

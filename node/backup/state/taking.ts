@@ -1,16 +1,18 @@
 // Takes a backup of what this peer has of the state: all objects, as they were at one revision. It asks nobody, so it
 // works without a majority. The rows are found in portions, between which the daemon serves others; they never change,
 // so they can be written at leisure.
+import { lowMemoryKeysLevel } from '../../../protocol/base/levels.ts'
 import type { ClusterImages, OpenImages } from '../../images/model/contents.ts'
 import type { BackupImages } from '../file/images.ts'
 import { NamedImages } from '../images/named.ts'
-import { checkPassphrase } from '../file/sealing.ts'
+import { affordableCost, checkPassphrase } from '../file/sealing.ts'
 import type { BackupEntry, BackupHead, BackupKeys, BackupVolume } from '../file/types.ts'
 import { writeBackup } from '../file/writer.ts'
 import { type Clock, timestamp } from '../../base/clock.ts'
 import { Pace } from './pace.ts'
 import type { ClusterKeys } from '../../peer/keys/cluster-keys.ts'
 import type { Peer } from '../../peer/peer.ts'
+import { agreedLevel } from '../../peer/writes/feature-levels.ts'
 import { expired } from '../../store/errors.ts'
 import type { StateReader, StoredValue } from '../../store/types.ts'
 import { keysElsewhere } from '../errors.ts'
@@ -26,6 +28,8 @@ export interface TakingParts {
   readonly clock: Clock
   /** The images that no registry has. */
   readonly images?: OpenImages | undefined
+  /** By default, what this process may use. */
+  readonly memoryBytes?: number
 }
 
 /** By what a file is sealed, and whether the cluster's keys go with it. */
@@ -68,7 +72,10 @@ export async function takeBackup(parts: TakingParts, sealed?: Sealed): Promise<T
       (data.earlier === undefined ? undefined : openSealed(row.key, row.value, data.earlier))
     )
   }
-  const sealing = sealed === undefined ? undefined : { ...sealed, keys }
+  // Older nodes restore backups on trial too, and one without volumes stays readable by every release.
+  const mayUseLessMemory = sealed?.volumes !== undefined && agreedLevel(store) >= lowMemoryKeysLevel
+  const cost = mayUseLessMemory ? affordableCost(parts.memoryBytes) : undefined
+  const sealing = sealed === undefined ? undefined : { ...sealed, keys, cost }
   const images = parts.images === undefined ? undefined : await imagesOf(await parts.images(), rows, pace, sealed)
   const head = images === undefined ? about : { ...about, images: countsOf(images.list) }
   return { head, images, content: writeBackup(head, entriesOf(rows, open), sealing, () => pace.rest(), images) }

@@ -111,7 +111,7 @@ export const areas: readonly Area[] = [
       'node/backup/file/images.ts',
     ],
     tests: [
-      'test/node/backup/file/damage.test.ts',
+      'test/node/backup/file/{damage,sealing}.test.ts',
       'test/node/backup/restoring/*.test.ts',
       'test/node/backup/state/{consent,finding-data,restoring-data}.test.ts',
     ],

@@ -129,7 +129,7 @@ describe('backup / file', () => {
   it('says what is none, or of a later version', async () => {
     await rejects(read(Buffer.from('apiVersion: v1\n')), notABackup.is)
     await rejects(read(Buffer.alloc(0)), (error) => notABackup.is(error) && /empty/.test(error.message))
-    await rejects(read(Buffer.from('shoal-backup 3\nsomething else')), backupTooNew.is)
+    await rejects(read(Buffer.from('shoal-backup 4\nsomething else')), backupTooNew.is)
   })
 
   it('other programs can read it: behind two lines there is Zstandard, with lines of JSON', async () => {

@@ -42,6 +42,11 @@ describe('backup / file / writer', () => {
     )
   })
 
+  it('uses the third format for a key that 0.2.0 cannot derive', async () => {
+    const { value } = await writeBackup(about, [], { passphrase: 'four words that nobody says', cost: 14 }).next()
+    ok(String(value).startsWith('shoal-backup 3\n'))
+  })
+
   it("seals the cluster's keys", async () => {
     const passphrase = 'four words that nobody says'
     const keys = {

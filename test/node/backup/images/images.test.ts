@@ -6,8 +6,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { text } from 'node:stream/consumers'
+import { mock } from 'node:test'
 import { type BackupImages, imageLacksOf } from '../../../../node/backup/file/images.ts'
 import { readBackup } from '../../../../node/backup/file/reader.ts'
+import { type Sealing, writeBackup } from '../../../../node/backup/file/writer.ts'
 import { NamedImages } from '../../../../node/backup/images/named.ts'
 import { restoreImages } from '../../../../node/backup/images/restoring.ts'
 import { saveImages } from '../../../../node/backup/images/saving.ts'
@@ -107,6 +109,43 @@ describe('backup / images', () => {
     await restore(target, named('second'), second)
     await restore(target, named('third'), unfinished)
     deepEqual(target.images, new TextImages('second', 'third').images)
+  })
+
+  describe('the key on a small node', () => {
+    const cheaply = { passphrase, cost: 2 }
+    const recorded = Buffer.alloc(32, 1).toString('base64')
+    const record = (hour: number, sealing?: Sealing, about = head) =>
+      place.save(backupOf(hour), writeBackup(about, [], sealing, undefined, { key: recorded, list: [] }))
+    const usesRecorded = async (memoryBytes = 2 ** 30): Promise<boolean> => {
+      const order = { place, cluster, passphrase, backup: backupOf(9), memoryBytes }
+      return (await saveImages(new TextImages('first'), named('first'), order)).key === recorded
+    }
+
+    it('comes from the newest backup, which a larger node does not read', async () => {
+      await record(1)
+      await record(2, cheaply)
+      writeFileSync(join(place.address, `${backupOf(3)}.txt`), '')
+      deepEqual([await usesRecorded(), await usesRecorded(2 ** 31)], [true, false])
+    })
+
+    for (const [title, prepare] of Object.entries({
+      'is missing': () => Promise.resolve(),
+      'is not sealed': () => record(1),
+      'is of another cluster': () => record(1, cheaply, { ...head, cluster: 'another' }),
+      'has another passphrase': () => record(1, { passphrase: 'some other words', cost: 2 }),
+      'has no images': () => place.save(backupOf(1), writeBackup(head, [], cheaply)),
+    })) {
+      it(`is derived if that backup ${title}`, async () => {
+        await prepare()
+        equal(await usesRecorded(), false)
+      })
+    }
+
+    it('is not derived to hide a bug', async () => {
+      await record(1)
+      mock.method(place, 'open', () => Promise.reject(new TypeError('a bug')), { times: 1 })
+      await rejects(usesRecorded(), TypeError)
+    })
   })
 
   it('restores nothing from a damaged file, and writes one again that was cut off', async () => {

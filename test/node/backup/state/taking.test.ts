@@ -2,6 +2,7 @@
 // them.
 import { deepEqual, equal, rejects } from 'node:assert/strict'
 import { Readable } from 'node:stream'
+import { buffer } from 'node:stream/consumers'
 import { badPassphrase } from '../../../../node/backup/errors.ts'
 import { readBackup } from '../../../../node/backup/file/reader.ts'
 import type { Backup } from '../../../../node/backup/file/types.ts'
@@ -10,6 +11,9 @@ import { type Sealed, takeBackup, type TakingParts } from '../../../../node/back
 import { keysElsewhere } from '../../../../node/backup/errors.ts'
 import { concealing } from '../../../../node/peer/keys/secrets-at-rest.ts'
 import { SingleAgreed } from '../../../support/api/single-agreed.ts'
+import { putJson } from '../../../../node/peer/records.ts'
+import { lowMemoryKeysLevel } from '../../../../protocol/base/levels.ts'
+import { featureLevelKey } from '../../../../protocol/state/rows.ts'
 
 const passphrase = 'four words that nobody says'
 const dataKey = Buffer.alloc(32, 7)
@@ -46,6 +50,23 @@ describe('backup / state / taking', () => {
   }
   const take = async (parts: TakingParts, sealed?: Sealed): Promise<Backup> =>
     readBackup(Readable.from((await takeBackup(parts, sealed)).content), sealed?.passphrase)
+
+  for (const [title, gibibytes, level, volumes, version, cost] of [
+    ['with little memory on a small node', 1, lowMemoryKeysLevel, [], 3, 14],
+    ['as 0.2.0 does on a larger node', 2, lowMemoryKeysLevel, [], 2, 17],
+    ['as 0.2.0 does during an upgrade', 1, lowMemoryKeysLevel - 1, [], 2, 17],
+    ['as 0.2.0 does without volumes', 1, lowMemoryKeysLevel, undefined, 1, 17],
+  ] as const) {
+    it(`seals ${title}`, async () => {
+      const { single, parts } = make()
+      await single.commit({ conditions: [], writes: [putJson(featureLevelKey, level)] })
+      const memoryBytes = gibibytes * 2 ** 30
+      const { content } = await takeBackup({ ...parts, memoryBytes }, { passphrase, withKeys: false, volumes })
+      const file = await buffer(Readable.from(content))
+      const { head } = await readBackup(Readable.from([file]), passphrase)
+      deepEqual([file.toString().split('\n')[0], head.seal?.cost], [`shoal-backup ${version}`, cost])
+    })
+  }
 
   it('shows one revision, while others write, and without a majority', async () => {
     const { single, agreed, parts } = make()
