@@ -2,6 +2,7 @@
 // The machine may be one that nobody trusts, so every field is checked.
 import { machineOccupied } from './errors.ts'
 import { printable } from './shell.ts'
+import { fieldOf } from '../../base/control.ts'
 
 /** The place of a machine in a cluster. */
 export interface Membership {
@@ -50,11 +51,8 @@ export function fieldsOf(answer: string): (key: string) => string {
   return (key) => lines.find((line) => line.startsWith(`${key}=`))?.slice(key.length + 1) ?? ''
 }
 
-const field = (value: unknown, name: string): unknown =>
-  typeof value === 'object' && value !== null ? Reflect.get(value, name) : undefined
-
 function text(value: unknown, name: string): string {
-  const found = field(value, name)
+  const found = fieldOf(value, name)
   return typeof found === 'string' ? printable(found) : ''
 }
 
@@ -69,7 +67,7 @@ function parsed(host: string, json: string): unknown {
 }
 
 function namesIn(status: unknown): readonly string[] {
-  const peers = field(status, 'peers')
+  const peers = fieldOf(status, 'peers')
   return Array.isArray(peers) ? peers.map((peer: unknown) => text(peer, 'name')) : []
 }
 
@@ -85,13 +83,13 @@ function membershipOf(host: string, value: (key: string) => string): Membership 
     throw machineOccupied.make({ host, reason: "it has a node's data, but its daemon does not respond" })
   const peer = parsed(host, value('peer'))
   const status = parsed(host, value('status'))
-  if (field(status, 'removed') === true)
+  if (fieldOf(status, 'removed') === true)
     throw machineOccupied.make({ host, reason: 'it was removed from its cluster, and still has its data' })
   return {
     cluster: text(status, 'cluster'),
     name: text(peer, 'name'),
     isFullPeer: text(peer, 'role') === 'peer',
-    hasTunnel: text(field(status, 'network'), 'overlay') === 'wireguard',
+    hasTunnel: text(fieldOf(status, 'network'), 'overlay') === 'wireguard',
     names: namesIn(status),
   }
 }

@@ -9,9 +9,8 @@ import {
   type ResourceType,
 } from '../../client/resource-types.ts'
 import type { ApiObject } from '../../client/types.ts'
-import { type Controller, type ControllerDeps, type ControllerFactory, type KeySink, settled } from '../controller.ts'
-
-const loadKey = 'load'
+import type { Controller, ControllerDeps, ControllerFactory } from '../controller.ts'
+import { standIn } from '../stand-in.ts'
 
 /**
  * `needs` is the further kind that the controller follows. Others are not waited for: that of a custom resource may
@@ -24,43 +23,21 @@ function onDemand<T extends ApiObject>(
 ): ControllerFactory {
   return (deps: ControllerDeps): Controller => {
     const [allPods, claims] = [deps.informers.of(pods), deps.informers.of(resourceClaims)]
-    let loaded: Controller | undefined
-    let watching: { readonly sink: KeySink; readonly end: () => void } | undefined
-
-    const watchForNeed = (sink: KeySink): (() => void) =>
+    const watchForNeed = (onNeed: () => void): (() => void) =>
       together(
-        claims.onChange(() => sink.add(loadKey)),
+        claims.onChange(onNeed),
         allPods.onChange(({ object }) => {
-          if (object.spec?.resourceClaims !== undefined) sink.add(loadKey)
+          if (object.spec?.resourceClaims !== undefined) onNeed()
         }),
       )
 
-    async function takeOver(signal: AbortSignal): Promise<void> {
+    return standIn(name, watchForNeed, async (signal) => {
       const make = await load()
-      if (signal.aborted) return
+      if (signal.aborted) return undefined
       const controller = make(deps)
       await deps.informers.of(needs).whenSynced(signal)
-      if (signal.aborted) return
-      loaded = controller
-      if (watching === undefined) return
-      watching.end()
-      watching = { sink: watching.sink, end: controller.watch(watching.sink) }
-    }
-
-    return {
-      name,
-      watch: (sink) => {
-        watching = { sink, end: loaded?.watch(sink) ?? watchForNeed(sink) }
-        return () => {
-          watching?.end()
-          watching = undefined
-        }
-      },
-      reconcile: async (key, signal) => {
-        if (loaded === undefined) await takeOver(signal)
-        return loaded === undefined || key === loadKey ? settled : loaded.reconcile(key, signal)
-      },
-    }
+      return signal.aborted ? undefined : controller
+    })
   }
 }
 
