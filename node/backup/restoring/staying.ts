@@ -40,6 +40,9 @@ const never = new Set([
   'resource.k8s.io/resourceslices',
 ])
 
+/** The ConfigMaps in which a cluster publishes its own CA. */
+const ofAuthority = new Set(['kube-root-ca.crt', 'extension-apiserver-authentication'])
+
 /** Labels of what controllers make for Services; what people have made themselves has none. */
 const managed: { readonly [resource: string]: string } = {
   'core/endpoints': 'endpoints.kubernetes.io/managed-by',
@@ -59,7 +62,7 @@ export function controllerOf(object: JsonObject): { readonly uid: string; readon
 /** Whether an object stays away; `ended` is for Pods that nobody would start again. */
 export function staysAway({ resource, namespace, name }: Place, object: JsonObject): 'cluster' | 'ended' | undefined {
   const label = managed[resource]
-  if (never.has(resource) || (resource === 'core/configmaps' && name === 'kube-root-ca.crt')) return 'cluster'
+  if (never.has(resource) || (resource === 'core/configmaps' && ofAuthority.has(name))) return 'cluster'
   // It says what is at the DNS provider now, which a restore does not set back.
   if (valueIn(object, 'metadata', 'labels', dnsLabel) !== undefined) return 'cluster'
   // A restore writes its own for the host folders that it fills.

@@ -27,7 +27,7 @@ export interface PendingWorkload {
   /** Such as `deployment/web`. */
   readonly name: string
   /** `starting`: nothing is known to be in its way. `held`: it waits for the end of a rehearsal. */
-  readonly state: 'starting' | 'blocked' | 'held'
+  readonly state: 'starting' | 'initializing' | 'blocked' | 'held'
   readonly reason: string
 }
 

@@ -31,6 +31,7 @@ export const isWorkload = ({ place, owners }: Candidate): boolean =>
   kinds.has(place.resource) && (owners.length === 0 || !['apps/replicasets', 'batch/jobs'].includes(place.resource))
 
 const starting: Wait = { state: 'starting', reason: 'it is still starting' }
+const initializing: Wait = { state: 'initializing', reason: 'an init container is still running' }
 const blocked = (reason: string): Wait => ({ state: 'blocked', reason })
 const unplaced = (why: string): Wait => blocked(`${why.replace(/ preemption:.*/s, '')} ${placingRemedy(why)}`.trim())
 
@@ -44,8 +45,7 @@ function waitOfPod(pod: Pod, nodes: readonly Node[]): Wait | undefined {
   const containers = [...(pod.status?.initContainerStatuses ?? []), ...(pod.status?.containerStatuses ?? [])]
   const reason = containers.map(({ state }) => state?.waiting?.message ?? '').find((message) => message !== '')
   if (reason !== undefined) return { state: reason.includes(untilPromoted) ? 'held' : 'blocked', reason }
-  // An init container may wait for a long time, such as for a database to recover.
-  return containers.some(({ state }) => state?.running !== undefined) ? undefined : starting
+  return containers.some(({ state }) => state?.running !== undefined) ? initializing : starting
 }
 
 /** The fields that are read mean the same in all kinds that have them. */

@@ -1,4 +1,4 @@
-// `shoal restore` succeeds only if the restored workloads can start, so it waits for their first containers.
+// `shoal restore` succeeds only if the restored workloads can start, so it waits for their containers.
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { PendingWorkload } from '../../../base/restoring/status.ts'
 import { controlRoutes } from '../../../control/routes.ts'
@@ -8,7 +8,7 @@ import type { CliContext } from '../../verb.ts'
 
 const lookMs = 500
 /** How long each state is waited for after the last workload has started. A large image takes minutes. */
-const patienceMs = { held: 0, blocked: 30_000, starting: 600_000 }
+const patienceMs = { held: 0, blocked: 30_000, initializing: 30_000, starting: 600_000 }
 /** Keeps a request below the daemon's limit. */
 const keysPerRequest = 2_000
 
@@ -25,8 +25,12 @@ async function pendingOf(
   return pending
 }
 
-function lineOf({ state, namespace, name, reason }: PendingWorkload): string {
-  if (state === 'held') return `${name} in ${namespace} is not started: ${reason}`
+/** An init container may rightly wait for a long time, such as for a database to recover. */
+const canRun = ({ state }: PendingWorkload): boolean => state === 'held' || state === 'initializing'
+
+function lineOf(workload: PendingWorkload): string {
+  const { namespace, name, reason } = workload
+  if (canRun(workload)) return `${name} in ${namespace} is not started: ${reason}`
   return `cannot run: ${name} in ${namespace}: ${reason}\n  For details, run \`shoal why ${name} -n ${namespace}\`.`
 }
 
@@ -47,5 +51,5 @@ export async function awaitWorkloads(
     if (pending.length < awaited.length) progressMs = performance.now()
   }
   for (const workload of pending) context.out(lineOf(workload))
-  return pending.every(({ state }) => state === 'held')
+  return pending.every(canRun)
 }

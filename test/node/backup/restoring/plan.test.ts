@@ -132,6 +132,7 @@ describe('backup / restoring', () => {
       'core/services/default/kubernetes',
       'core/endpoints/default/kubernetes',
       'core/configmaps/shop/kube-root-ca.crt',
+      'core/configmaps/kube-system/extension-apiserver-authentication',
     ])
       equal(away(key), 'cluster', key)
     equal(away('discovery.k8s.io/endpointslices/shop/web-1', byController), 'cluster')

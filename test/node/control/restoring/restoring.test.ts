@@ -119,6 +119,8 @@ describe('control / restoring', () => {
     deepEqual(reasons(), ['starting: it is still starting'])
     await putPod({ containerStatuses: [{ state: { waiting: { message: 'secret "door" not found' } } }] })
     deepEqual(reasons(), ['blocked: secret "door" not found'])
+    await putPod({ initContainerStatuses: [{ state: { running: {} } }] })
+    deepEqual(reasons(), ['initializing: an init container is still running'])
     await putPod({ phase: 'Running' })
     deepEqual(reasons(), [])
   })
