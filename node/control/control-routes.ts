@@ -46,6 +46,7 @@ import { type ExamineNetwork, survivorRoutes } from './survivor-routes.ts'
 import { trustRoutes } from './trust-routes.ts'
 import { volumeContentRoutes } from './volumes/volume-content-routes.ts'
 import { claimsAt, volumeRoutes } from './volumes/volume-routes.ts'
+import { copyRoutes } from './volumes/copy-routes.ts'
 import { replacingRoutes } from './volumes/replacing-routes.ts'
 import { deletedVolumeRoutes } from './volumes/deleted-routes.ts'
 import { peerHoldsLastCopies } from './volumes/errors.ts'
@@ -131,6 +132,7 @@ export function memberRoutes(parts: MemberParts): ControlRoutes {
     ...survivorRoutes(peer, clock, examine, parts.location, complete, parts.checker),
     ...volumeRoutes(parts),
     ...volumeContentRoutes(parts),
+    ...copyRoutes(parts),
     ...replacingRoutes(parts),
     ...deletedVolumeRoutes(parts),
     ...rotationRoutes(parts),

@@ -397,6 +397,20 @@ export const controlRoutes = {
     reveals: "the volume's data",
     answer: bytes,
   }),
+  copyPassword: route('GET', '/volumes/copy-password', {
+    access: 'administrator',
+    scope: 'cluster',
+    query: { repository: text },
+    reveals: "the password of a volume's copies",
+    answer: value<{ readonly password: string }>(),
+  }),
+  readCopy: route('GET', '/volumes/copy', {
+    access: 'administrator',
+    scope: 'cluster',
+    query: { holder: text, path: text, start: optional(numeric), end: optional(numeric) },
+    reveals: "the encrypted files of a volume's copies",
+    answer: bytes,
+  }),
   writeVolume: route('POST', '/volumes/content', {
     access: 'administrator',
     scope: 'cluster',

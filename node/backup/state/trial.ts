@@ -2,14 +2,7 @@
 // It takes the keys of volumes and images from the backup, as a new cluster would, and writes nothing.
 import { addAbortSignal } from 'node:stream'
 import { messageOf, ShoalError } from '../../base/errors.ts'
-import {
-  keyField,
-  keyOfRepository,
-  keySecretName,
-  type Sample,
-  sampleCount,
-  type TrialOutcome,
-} from '../../copies/api.ts'
+import { type Sample, sampleCount, type TrialOutcome } from '../../copies/api.ts'
 import { openSealed } from '../../peer/keys/secrets-at-rest.ts'
 import { backupDamaged } from '../errors.ts'
 import { imageTitle } from '../file/images.ts'
@@ -17,9 +10,8 @@ import { readBackup } from '../file/reader.ts'
 import type { Backup } from '../file/types.ts'
 import { SealedBlobs } from '../images/blobs.ts'
 import type { Place } from '../places/types.ts'
-import { systemSecretsPrefix } from './objects.ts'
+import { passwordOf } from '../restic/passwords.ts'
 import { isForData } from './restoring-data.ts'
-import { fieldsIn } from './scheduled.ts'
 
 /** Restores the snapshot of one volume on trial. Resolves with whether it read all of it. */
 export type TrySnapshot = (
@@ -62,14 +54,6 @@ const secretsOpen = ({ entries }: Backup, { dataKeys }: TrialOrder): boolean =>
     ({ key, encrypted }) =>
       encrypted === undefined || dataKeys.some((dataKey) => openSealed(key, encrypted, dataKey) !== undefined),
   )
-
-function passwordOf(repository: string, { entries }: Backup): string {
-  const name = keySecretName(keyOfRepository(repository))
-  const secret = entries.find(({ key }) => key === systemSecretsPrefix + name)?.object
-  const password = fieldsIn(secret ?? {})[keyField]
-  if (password === undefined) throw backupDamaged.make({ found: `it lacks the key kube-system/${name}` })
-  return password
-}
 
 function* volumePieces(backup: Backup, order: TrialOrder): Generator<Piece> {
   for (const { claim, copy } of backup.volumes) {

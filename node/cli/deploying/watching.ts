@@ -17,7 +17,10 @@ export const timeoutMsOf = (flags: DeployFlags): number | undefined =>
   flags.timeout === undefined ? undefined : secondsFlag(flags, 'timeout', 0, 1, dayInSeconds) * 1000
 
 /** The first Ctrl-C asks `work` to end in good order; the second ends the process, as usual. */
-export async function untilInterrupted<T>({ say }: Connection, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
+export async function untilInterrupted<T>(
+  { say }: Pick<Connection, 'say'>,
+  work: (signal: AbortSignal) => Promise<T>,
+): Promise<T> {
   const interruption = new AbortController()
   const forget = (): void => void process.off('SIGINT', interrupt).off('SIGTERM', interrupt)
   const interrupt = (): void => {

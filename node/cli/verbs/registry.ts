@@ -11,6 +11,7 @@ import { dashboardVerb } from './dashboard.ts'
 import { initVerb, joinVerb, relayVerb, yardVerb } from './daemon.ts'
 import { doctorVerb } from './doctor.ts'
 import { demoVerb } from './demo.ts'
+import { backupsVerbs, copyFilesVerbs } from './files/verbs.ts'
 import { downVerb, machineVerb, upVerb, whereVerb } from './machine.ts'
 import { imageLoadVerb } from './image.ts'
 import { bundleVerb, installVerb, useProxyVerb } from './install.ts'
@@ -72,13 +73,19 @@ export const verbGroups: readonly VerbGroup[] = [
   },
   {
     title: 'Data',
-    parents: { volume: 'list, move, back up and recover volumes', image: 'load images without a registry' },
+    parents: {
+      backups: 'list backups and extract files from them, without a cluster',
+      volume: 'list, move, back up and recover volumes',
+      image: 'load images without a registry',
+    },
     verbs: [
       backupVerb,
+      ...backupsVerbs,
       restoreVerb,
       promoteVerb,
       volumeListVerb,
       ...replacingVerbs,
+      ...copyFilesVerbs,
       volumeBackupVerb,
       volumeRestoreVerb,
       volumeRevertVerb,

@@ -14,7 +14,8 @@ export interface Changes {
   readonly patterns: readonly string[]
 }
 
-const escaped = (path: string): string => path.replace(/[\\*?[]/g, '\\$&')
+/** A pattern of restic that matches only this path. */
+export const escaped = (path: string): string => path.replace(/[\\*?[]/g, '\\$&')
 
 /** The changes; undefined if the whole snapshot must be restored. */
 export function changesIn(diff: string): Changes | undefined {

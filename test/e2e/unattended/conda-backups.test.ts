@@ -12,6 +12,7 @@ import { bucketSuite, bytesOf } from '../../support/buckets/suite.ts'
 import { trialSuite } from '../../support/buckets/trial-suite.ts'
 import { openWithin } from '../../support/buckets/within-machines.ts'
 import { TestCluster } from '../../support/clusters/cluster.ts'
+import { seedingSuite } from '../../support/copies/seeding-suite.ts'
 import { eventually } from '../../support/eventually.ts'
 
 describe('e2e / backups in SeaweedFS', function () {
@@ -115,6 +116,8 @@ describe('e2e / backups in SeaweedFS', function () {
   })
 
   describe('trial restores', () => trialSuite(() => openPlace('s3://backups/trial', seaweed.environment)))
+
+  describe('seeding', () => seedingSuite(() => openPlace("s3://backups/anna's seeds (1+1)", seaweed.environment)))
 
   describe('the bucket', () => {
     bucketSuite({ environment: () => seaweed.environment, partBytes: 5 * 2 ** 20 })

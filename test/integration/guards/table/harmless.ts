@@ -9,6 +9,7 @@ export const harmlessCommands: { readonly [reason: string]: readonly string[] } 
     'status',
     'doctor',
     'notify list',
+    'backups list',
     'volume list',
     'volume deleted',
     'token list',
@@ -48,6 +49,11 @@ export const harmlessCommands: { readonly [reason: string]: readonly string[] } 
   ],
   'keeps the state and the volumes': ['install', 'upgrade', 'overlay', 'use-proxy', 'volume cancel', 'runtime-repair'],
   "concerns only the user's own sign-in": ['oidc token', 'oidc logout'],
+  'asks no cluster, decrypts only with the passphrase, and overwrites nothing': [
+    'backups files',
+    'backups extract',
+    'backups restic-env',
+  ],
   'writes a build of the program': ['bundle', 'pause-image', 'link'],
   'causes faults only in a cluster that is made for them': ['demo', 'machine', 'sim', 'bench'],
 }

@@ -1,7 +1,15 @@
 // The commands that read, replace or delete the data of volumes.
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { nodes, persistentVolumeClaims, persistentVolumes, pods } from '../../../../node/client/resource-types.ts'
+import { isAlreadyExists } from '../../../../node/client/errors.ts'
+import {
+  nodes,
+  persistentVolumeClaims,
+  persistentVolumes,
+  pods,
+  secrets,
+} from '../../../../node/client/resource-types.ts'
+import { keySecretName } from '../../../../node/copies/api.ts'
 import { setAside } from '../../../../node/objects/volumes/set-aside.ts'
 import {
   type CopiedFields,
@@ -9,6 +17,7 @@ import {
   makeAssignment,
   makeRepository,
   makeSnapshot,
+  testKey,
 } from '../../../support/copies/fixtures.ts'
 import { eventually } from '../../../support/eventually.ts'
 import { makeClaim, makeUser, reportingNode } from '../../../support/volumes/volume-fixtures.ts'
@@ -49,6 +58,20 @@ const content =
     return node.reachesKubelet(`${request}?name=${claim}`)
   }
 
+const copy =
+  (claim: string) =>
+  async (node: NodeBench): Promise<Probe> => {
+    await boundClaim(node, claim, lastCopyOn('ant'))
+    try {
+      await node.client
+        .resource(secrets)
+        .create({ metadata: { namespace: 'kube-system', name: keySecretName(testKey) } })
+    } catch (error) {
+      if (!isAlreadyExists(error)) throw error
+    }
+    return node.reachesKubelet('GET /shoal/copies/ant/')
+  }
+
 /** They share one node. */
 export const volumeGuards: readonly Guard<NodeBench>[] = [
   {
@@ -61,6 +84,22 @@ export const volumeGuards: readonly Guard<NodeBench>[] = [
       await boundClaim(node, 'listed', lastCopyOn('ant'))
       return (printed) => printed.includes(makeSnapshot(1).id)
     },
+  },
+  {
+    command: 'volume files',
+    args: 'default/browsed',
+    role,
+    routes: ['GET /volumes/copy-password'],
+    effect: 'reads the names in a copy',
+    arrange: copy('browsed'),
+  },
+  {
+    command: 'volume extract',
+    args: 'default/extracted photo',
+    role,
+    routes: ['GET /volumes/copy'],
+    effect: 'reads the data of a copy',
+    arrange: copy('extracted'),
   },
   {
     command: 'volume backup',

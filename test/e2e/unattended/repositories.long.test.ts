@@ -1,4 +1,4 @@
-// What copies and backups send, with the real restic: after a claim got a new volume, and with compression.
+// Seeding, compression, and the listing and extraction of files, with the real restic and no cluster.
 import { deepEqual, equal, ok } from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
@@ -9,6 +9,7 @@ import { persistentVolumes } from '../../../node/client/resource-types.ts'
 import { assignmentAnnotation } from '../../../node/copies/model/assignment.ts'
 import { storedText } from '../../../node/copies/model/stored.ts'
 import { CopiesBench } from '../../support/copies/bench.ts'
+import { filesSuite } from '../../support/copies/files-suite.ts'
 import { makeAssignment, minuteMs } from '../../support/copies/fixtures.ts'
 import { seedingSuite } from '../../support/copies/seeding-suite.ts'
 
@@ -47,4 +48,9 @@ describe('e2e / unattended / compression', function () {
     equal(readFileSync(join(await bench.restore(), 'table'), 'utf8'), table)
     ok(photo.equals(readFileSync(join(await bench.restore(first), 'photo'))))
   })
+})
+
+describe('e2e / unattended / files in backups', function () {
+  this.timeout(200_000)
+  filesSuite()
 })
