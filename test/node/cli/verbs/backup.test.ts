@@ -114,6 +114,15 @@ describe('cli / verbs / backup and restore', () => {
     match(err.join('\n'), /the transfer from the daemon was interrupted, and nothing was saved/)
   })
 
+  it('restores nothing through a daemon that would ignore a flag', async () => {
+    await command.ask('backup', path('home.backup'))
+    for (const flag of ['--rehearse', '--replace']) {
+      const { status, err } = await command.ask('restore', path('home.backup'), flag)
+      deepEqual([status, asked], [1, []])
+      match(err.join('\n'), new RegExp(`runs a version that has no restore ${flag}`))
+    }
+  })
+
   it('restores a file, and the newest one of a folder', async () => {
     await command.ask('backup', path('shoal-2026-01-01T00-00-00Z.backup'))
     await command.ask('backup', path('shoal-2026-01-02T00-00-00Z.backup'))
