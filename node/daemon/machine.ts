@@ -240,7 +240,7 @@ export async function runMachine(
       rulesInForce: (timeoutMs) => network.whenInForce(timeoutMs),
       waitEndpointOut: (waited, timeoutMs) => network.waitEndpointOut(waited, timeoutMs),
       isRehearsal: () => network.isRehearsal(),
-      admitPod: (uid, addresses) => network.admitPod(uid, addresses),
+      admitPod: (uid, addresses, needsIsolation) => network.admitPod(uid, addresses, needsIsolation),
       preferAddress: (wanted) => network.preferAddress(wanted),
       imageFromPeers: (image, archive, from, pulled) =>
         imageFromPeers(

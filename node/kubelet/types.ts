@@ -43,7 +43,7 @@ export interface KubeletDeps {
   /** Resolves true when this peer's own rules no longer lead to the address, false after `timeoutMs`. */
   readonly waitEndpointOut: (address: string, timeoutMs: number) => Promise<boolean>
   /** Resolves to undefined when network policies hold for a new Pod with these addresses, and to why they don't otherwise: then its containers wait. */
-  readonly admitPod?: (uid: string, addresses: readonly string[]) => Promise<string | undefined>
+  readonly admitPod?: (uid: string, addresses: readonly string[], needsIsolation: boolean) => Promise<string | undefined>
   /** Whether the cluster rehearses a restore, in which no Pod may act on the outside. */
   readonly isRehearsal?: () => Promise<boolean>
   /** Tells this machine's network how its Pods are. */

@@ -252,9 +252,9 @@ export class Network implements Startable {
   }
 
   /** Resolves to undefined when the network policies hold for a new Pod of this node with these addresses, and to why they don't otherwise. */
-  async admitPod(uid: string, addresses: readonly string[]): Promise<string | undefined> {
+  async admitPod(uid: string, addresses: readonly string[], needsIsolation: boolean): Promise<string | undefined> {
     this.#zone?.admit(uid, addresses[0])
-    return await this.#policies.admit(uid, addresses) ?? this.#rehearsal.admit()
+    return await this.#policies.admit(uid, addresses, needsIsolation) ?? this.#rehearsal.admit()
   }
 
   /** Whether Pods are cut off from the outside, because the cluster rehearses a restore. */

@@ -10,6 +10,7 @@ import { messageOf } from '../../base/errors.ts'
 import { unlessAborted } from '../../base/unless-aborted.ts'
 import { dockerResolverAddress, hasDockerDefaults } from '../../objects/docker/annotations.ts'
 import type { Container, Pod, Secret } from '../../objects/generated/core-v1.ts'
+import { hasIsolatedLabel } from '../../objects/services/isolated.ts'
 import { isOptionalInit } from '../../objects/pods/optional-init.ts'
 import { untilPromoted } from '../../objects/returning/rehearsal.ts'
 import { type Lack, lackOf, needsAbilities } from '../abilities.ts'
@@ -79,7 +80,7 @@ export interface StarterDeps extends HandlerDeps {
   /** Whether the cluster rehearses a restore, in which no Pod may act on the outside. */
   readonly isRehearsal?: (() => Promise<boolean>) | undefined
   /** Resolves to undefined when network policies hold for the Pod's addresses, and to why they don't otherwise. */
-  readonly admitPod?: ((podUid: string, addresses: readonly string[]) => Promise<string | undefined>) | undefined
+  readonly admitPod?: ((podUid: string, addresses: readonly string[], needsIsolation: boolean) => Promise<string | undefined>) | undefined
 }
 
 /** Why an action could not be carried out. `retryAtMs` (boot clock) when the cause itself says when to try again. */
@@ -244,7 +245,7 @@ export class Starter {
       const message = `The host network cannot be cut off from the outside. ${untilPromoted}`
       return { waiting: { reason: 'ContainerCreating', message }, retryAtMs: undefined }
     }
-    const reason = specOf(pod).hostNetwork === true ? undefined : await this.#deps.admitPod?.(identityOf(pod).uid, addresses)
+    const reason = specOf(pod).hostNetwork === true ? undefined : await this.#deps.admitPod?.(identityOf(pod).uid, addresses, hasIsolatedLabel(pod))
     if (reason === undefined) return undefined
     const message = `Network policies of the Pod are not in force: ${reason}`
     this.#deps.recorder.event(referenceTo(pods, pod), 'Warning', 'FailedNetworkPolicy', message)

@@ -2,10 +2,14 @@
 // kernel lets whoever touches such a path hang until the server is back, and a process has few threads for that. So
 // each look is a program of its own with a deadline, and the daemon itself touches nothing there. What is mounted where
 // says the kernel's table (mount-table.ts), which never hangs.
+import { posix } from 'node:path'
 import { runCommand } from '../../platform/processes.ts'
 import { killedStatus } from '../../platform/standing-shells.ts'
 import { pathFailed } from '../errors.ts'
 import { pathTimeoutMs } from '../limits.ts'
+
+/** Enough to list a media library. */
+const searchTimeoutMs = 120_000
 
 /** These programs end with status 1 whatever has failed, so only the C library's words tell. uutils adds the number. */
 const missing = /: (No such file or directory|Not a directory)( \(os error \d+\))?\n?$/
@@ -51,6 +55,14 @@ export const realPathOf = (path: string): Promise<string | undefined> => ask(pat
 
 /** Whether the path is a file, or a folder with more than hidden entries. Rejects with pathFailed. */
 export const hasContent = async (path: string): Promise<boolean> => ((await ask(path, ['ls', '-UH'])) ?? '') !== ''
+
+/** Why a read-only mount of the path might still lead to a program or device of the node; undefined if it cannot. */
+export async function whyNotPlainFiles(path: string): Promise<string | undefined> {
+  const args = ['-H', posix.resolve('/', path), '-type', 's,p,b,c', '-print', '-quit']
+  const { status, stdout, stderr } = await runCommand('find', args, { timeoutMs: searchTimeoutMs })
+  if (stdout !== '') return `${stdout.trim()} is a socket, pipe or device`
+  return status === 0 ? undefined : `${path} cannot be searched for sockets: ${stderr.trim() || 'it takes too long'}`
+}
 
 /** Makes a folder with those above it; content with one that is there. Rejects with pathFailed. */
 export async function makeFolders(path: string): Promise<void> {

@@ -1,12 +1,13 @@
 // hostPath volumes: a path of the machine, checked or made as its type asks (Kubernetes documentation, hostPath).
 import type { Transport } from '../../client/types.ts'
 import type { Pod } from '../../objects/generated/core-v1.ts'
+import { hasIsolatedLabel } from '../../objects/services/isolated.ts'
 import { isOfProject, oneOffLabel } from '../../objects/pods/projects.ts'
 import { dataPathsOf, isDataPath } from '../../objects/volumes/data-paths.ts'
 import { awaitedFolder } from '../../objects/volumes/host-folders.ts'
 import { pathFailed, volumeFailed } from '../errors.ts'
 import { readFolderVolumes } from '../objects-reader.ts'
-import { makeFile, makeFolders, typeOfPath, type PathType } from './guarded-paths.ts'
+import { makeFile, makeFolders, typeOfPath, type PathType, whyNotPlainFiles } from './guarded-paths.ts'
 import { recordMount, whyUnmounted } from './kept/presence.ts'
 import type { VolumeKind, VolumeKindDeps } from './types.ts'
 
@@ -58,6 +59,8 @@ export function hostPathKind({ folders, transport, volumeTransport = transport }
       const isDeployed = isOfProject(pod) || pod.metadata.labels?.[oneOffLabel] !== undefined
       const reason = isDeployed ? await whyUnmounted(folders.volumesDirectory, path) ?? await whyAwaited(volumeTransport, pod, path) : undefined
       if (reason !== undefined) throw volumeFailed.make({ volume: volume.name, reason })
+      const opening = hasIsolatedLabel(pod) && pod.status?.phase !== 'Running' ? await whyNotPlainFiles(path) : undefined
+      if (opening !== undefined) throw volumeFailed.make({ volume: volume.name, reason: `the Pod must be isolated, but ${opening}` })
       await hostPath(volume.name, path, source?.type)
       if (isDeployed) await recordMount(folders.volumesDirectory, path)
       return path

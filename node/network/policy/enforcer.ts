@@ -15,6 +15,7 @@ import type { Change } from '../../client/object-cache.ts'
 import { namespaces, networkPolicies, pods } from '../../client/resource-types.ts'
 import type { Namespace, Pod } from '../../objects/generated/core-v1.ts'
 import type { NetworkPolicy } from '../../objects/generated/networking-v1.ts'
+import { hasIsolatedLabel } from '../../objects/services/isolated.ts'
 import { familyOf } from '../../objects/services/ip-families.ts'
 import { runCommand } from '../../platform/processes.ts'
 import { commandTimeoutMs, promptPolicyPods, retryDelayMs, rulesCheckEveryMs, selectionListedMs } from '../limits.ts'
@@ -22,6 +23,7 @@ import { objection, transact } from '../nft.ts'
 import { bridgeMac } from '../overlay/bridge.ts'
 import { showBridged } from '../overlay/bridged.ts'
 import { Selection } from '../selection.ts'
+import { effectivePolicies } from './isolated-namespaces.ts'
 import { concernsPolicies, type Isolation, isolations, isSelected, withoutAllowances } from './model.ts'
 import { namedPods } from './named-pods.ts'
 import { Refusals, sift } from './refusals.ts'
@@ -115,9 +117,10 @@ export class PolicyEnforcer {
   }
 
   /** Resolves to undefined when the policies hold for a new Pod of this node with these addresses, and to why they don't otherwise. */
-  async admit(uid: string, addresses: readonly string[]): Promise<string | undefined> {
+  async admit(uid: string, addresses: readonly string[], needsIsolation = false): Promise<string | undefined> {
     await this.#deps.informers.whenSynced()
-    if (this.#policies.cache.size === 0 || addresses.length === 0) return undefined
+    if (needsIsolation && !(this.#isInIsolatedNamespace(uid) && addresses.length > 0)) return 'its namespace is not isolated on this node'
+    if (!this.#hasPolicies() || addresses.length === 0) return undefined
     this.#early.set(uid, addresses)
     const isIsolated = this.#isolations(new Set(), this.#ownPods.cache.list()).some((one) => one.addresses.some((address) => addresses.includes(address)))
     if (!this.#begun) return isIsolated ? 'the Pod network of this machine is not set up yet' : undefined
@@ -129,6 +132,20 @@ export class PolicyEnforcer {
       // A Pod that no policy selects has nothing to wait for.
       return isIsolated ? messageOf(error) : undefined
     }
+  }
+
+  /** The kubelet may know of a Pod before these watches know of it, or of its namespace. */
+  #isInIsolatedNamespace(uid: string): boolean {
+    const pod = this.#ownPods.cache.list().find(({ metadata }) => metadata.uid === uid)
+    return hasIsolatedLabel(this.#namespaces.cache.get(pod?.metadata.namespace ?? ''))
+  }
+
+  #hasPolicies(): boolean {
+    return this.#policies.cache.size > 0 || this.#namespaces.cache.list().some(hasIsolatedLabel)
+  }
+
+  #effective(): readonly NetworkPolicy[] {
+    return effectivePolicies(this.#policies.cache.list(), this.#namespaces.cache.list())
   }
 
   #ownChanged({ kind, object, previous }: Change<Pod>): void {
@@ -144,12 +161,12 @@ export class PolicyEnforcer {
   }
 
   #podsChanged(): void {
-    if (this.#policies.cache.size > 0) this.#loading.changed()
+    if (this.#hasPolicies()) this.#loading.changed()
   }
 
   /** Follows the Pods that are named now. Undefined if they are known; else it resolves when they are. */
   #follow(): Promise<unknown> | undefined {
-    const named = namedPods(this.#policies.cache.list(), this.#ownPods.cache.list(), this.#namespaces.cache.list())
+    const named = namedPods(this.#effective(), this.#ownPods.cache.list(), this.#namespaces.cache.list())
     return this.#namedPods.need(named, selectionListedMs[this.#rules === undefined ? 'atStart' : 'later'])
   }
 
@@ -160,7 +177,7 @@ export class PolicyEnforcer {
 
   /** Why a policy that selects this Pod is not in force. */
   #refusedFor(uid: string): string | undefined {
-    const refused = this.#policies.cache.list().filter((policy) => this.#refusals.reason(policy) !== undefined)
+    const refused = this.#effective().filter((policy) => this.#refusals.reason(policy) !== undefined)
     const pod = refused.length === 0 ? undefined : this.#ownPods.cache.list().find(({ metadata }) => metadata.uid === uid)
     const policy = pod === undefined ? undefined : refused.find((one) => isSelected(one, pod))
     return policy === undefined ? undefined : refusal(policy, this.#refusals.reason(policy) ?? '')
@@ -168,7 +185,7 @@ export class PolicyEnforcer {
 
   /** What the policies isolate if only `allowing` of them allow something. */
   #isolations(allowing: ReadonlySet<NetworkPolicy>, known = this.#knownPods()): readonly Isolation[] {
-    const policies = this.#policies.cache.list().map((policy) => (allowing.has(policy) ? policy : withoutAllowances(policy)))
+    const policies = this.#effective().map((policy) => (allowing.has(policy) ? policy : withoutAllowances(policy)))
     return isolations({ policies, pods: known, namespace: (name) => this.#namespaces.cache.get(name), self: this.#self, early: this.#early })
   }
 
@@ -182,7 +199,7 @@ export class PolicyEnforcer {
     for (let listed = this.#follow(); listed !== undefined; listed = this.#follow()) await listed
     this.#stopping.signal.throwIfAborted()
     const startMs = clock.bootMs()
-    const policies = this.#policies.cache.list()
+    const policies = this.#effective()
     const allowing = this.#refusals.due(policies)
     const again = (): void => this.#loading.changed()
     const isolated = this.#retries.attempt('rules', () => this.#isolations(new Set(allowing)), again)

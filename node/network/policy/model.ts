@@ -6,6 +6,7 @@ import { addressNumber, addressRange, contains, plainAddress, plainNetwork } fro
 import type { Namespace, Pod } from '../../objects/generated/core-v1.ts'
 import type { IPBlock, NetworkPolicy, NetworkPolicyPeer, NetworkPolicyPort } from '../../objects/generated/networking-v1.ts'
 import { sameJson } from '../../objects/pods/fnv.ts'
+import { isolatedLabel } from '../../objects/services/isolated.ts'
 import { selects } from '../../objects/pods/label-match.ts'
 import { isPodTerminal } from '../../objects/pods/lifecycle.ts'
 import { familyOf } from '../../objects/services/ip-families.ts'
@@ -42,6 +43,8 @@ export interface Isolation {
   readonly direction: Direction
   readonly addresses: readonly string[]
   readonly allowed: readonly Allowance[]
+  /** Also closes what policies leave open: the Pod's own node, except for DNS, and protocols without ports. */
+  readonly isStrict?: boolean
 }
 
 interface Placed {
@@ -68,12 +71,13 @@ export function isolations(input: PolicyInput): readonly Isolation[] {
   const choices = new Choices(input)
   return placedOf(pods.filter((pod) => pod.spec?.nodeName === self), early).flatMap((one) => {
     const selecting = (byNamespace.get(one.pod.metadata.namespace) ?? []).filter((policy) => isSelected(policy, one.pod))
+    const strict = selecting.some(({ metadata }) => metadata.name === isolatedLabel) ? { isStrict: true } : {}
     return (['in', 'out'] as const).flatMap((direction) => {
       const holding = selecting.filter((policy) => policy.spec?.policyTypes?.includes(direction === 'in' ? 'Ingress' : 'Egress') === true)
       const allowed = holding
         .filter((policy) => isSelected(policy, one.pod, false))
         .flatMap((policy) => failingClosed(policy, () => allowances(policy, direction, one, choices), []))
-      return holding.length === 0 ? [] : [{ direction, addresses: one.addresses, allowed }]
+      return holding.length === 0 ? [] : [{ direction, addresses: one.addresses, allowed, ...strict }]
     })
   })
 }

@@ -107,7 +107,7 @@ function routedTable(isolated: readonly Isolation[], family: Family): string {
   return `table ${ip} ${policyTable} {
 ${[...sets].map(([body, name]) => `  set ${name} { type ${type};${body} }`).join('\n')}
 ${chains.join('\n')}
-${[...[...joint].map(([jumps, name]) => `  chain ${name} {\n${jumps}\n  }`), ...maps].join('\n')}
+${[...[...joint].map(([jumps, name]) => `  chain ${name} {\n${jumps}\n  }`), ...maps, ...strictChains(isolated, family)].join('\n')}
   chain forward {
     type filter hook forward priority filter; policy accept;
     ct state established,related accept
@@ -116,6 +116,24 @@ ${[...[...joint].map(([jumps, name]) => `  chain ${name} {\n${jumps}\n  }`), ...
     ${ip} daddr vmap @isolated_in
   }
 }`
+}
+
+/** Through its node a Pod would reach the API, every Ingress, and programs such as a mail server. IPv6 finds its router by ICMP. */
+function strictChains(isolated: readonly Isolation[], family: Family): readonly string[] {
+  const addresses = isolated.filter(({ isStrict }) => isStrict === true).flatMap((one) => one.addresses).filter(isOf(family))
+  if (addresses.length === 0) return []
+  const fromThem = `${words[family].ip} saddr ${list([...new Set(addresses)])}`
+  return [`  chain strict_input {
+    type filter hook input priority filter; policy accept;
+    ct state established,related accept
+    meta l4proto { tcp, udp } th dport 53 accept
+    ${fromThem} meta l4proto != 58 drop
+  }
+  chain strict_forward {
+    type filter hook forward priority filter; policy accept;
+    ct state established,related accept
+    ${fromThem} meta l4proto != { tcp, udp, sctp } drop
+  }`]
 }
 
 function bridgeTable(isolated: readonly Isolation[], contexts: readonly PolicyContext[]): string {

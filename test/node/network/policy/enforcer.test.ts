@@ -12,7 +12,7 @@ const zone = join(import.meta.dirname, '../../../../node')
 const beginning = `
 import { execFileSync } from 'node:child_process'
 import { rmSync } from 'node:fs'
-import { networkPolicies, pods } from '${zone}/client/resource-types.ts'
+import { namespaces, networkPolicies, pods } from '${zone}/client/resource-types.ts'
 import { silentLogger } from '${zone}/base/logger.ts'
 import { PolicyEnforcer } from '${zone}/network/policy/enforcer.ts'
 const pod = (name, addresses) => ({ metadata: { name, uid: name, namespace: 'shop', labels: { app: name } }, spec: { nodeName: 'm1', containers: [] }, status: { podIPs: addresses.map((ip) => ({ ip })), podIP: addresses[0] } })
@@ -21,7 +21,7 @@ const recorder = { event: ({ kind, name }, type, reason, message) => events.push
 const retries = []
 const clock = { bootMs: () => nowMs, after: (delayMs, run) => { const timer = { delayMs, run, cancel: () => { timer.run = () => {} } }; retries.push(timer); return timer } }
 let nowMs = 0
-const informersOf = (objects) => ({ whenSynced: async () => {}, of: (type) => ({ whenSynced: async () => {}, hasSynced: () => true, onChange: () => () => {}, cache: { list: () => objects.get(type) ?? [], get size() { return objects.get(type)?.length ?? 0 }, get: () => undefined } }) })
+const informersOf = (objects) => ({ whenSynced: async () => {}, of: (type) => ({ whenSynced: async () => {}, hasSynced: () => true, onChange: () => () => {}, cache: { list: () => objects.get(type) ?? [], get size() { return objects.get(type)?.length ?? 0 }, get: (name) => objects.get(type)?.find((one) => one.metadata.name === name) } }) })
 const enforcerOf = (objects) => new PolicyEnforcer({ informers: informersOf(objects), clock, logger: silentLogger, events: recorder }, 'm1', () => ['10.244.1.0/24'])
 const ruleset = () => execFileSync('nft', ['list', 'ruleset'], { encoding: 'utf8' })
 `
@@ -108,6 +108,24 @@ await enforcer.stop()
 console.log(JSON.stringify(answers))
 `
 
+const cloned = `${beginning}
+const open = { metadata: { name: 'open', namespace: 'shop' }, spec: { podSelector: {}, policyTypes: ['Egress'], egress: [{ to: [{ ipBlock: { cidr: '192.0.2.0/24' } }] }] } }
+const objects = new Map([[networkPolicies, [open]]])
+const apart = () => ({ start: () => {}, stop: async () => {}, onChange: () => {}, hasSynced: () => true, whenSynced: async () => {}, cache: { list: () => [] } })
+const enforcer = new PolicyEnforcer({ informers: { ...informersOf(objects), apart }, clock, logger: silentLogger, events: recorder }, 'm1', () => ['10.244.1.0/24', 'fd00:1::/64'])
+await enforcer.start()
+const starts = async () => (await enforcer.admit('till', ['10.244.1.9', 'fd00:1::9'], true)) === undefined
+const answers = { unknownPod: await starts() }
+objects.set(pods, [pod('till', [])])
+answers.unknownNamespace = await starts()
+objects.set(namespaces, [{ metadata: { name: 'shop', labels: { 'shoal.dev/isolated': 'true' } } }])
+answers.isolated = await starts()
+answers.isReopened = ruleset().includes('192.0.2.0')
+answers.inputHooks = ruleset().match(/hook input/g).length
+await enforcer.stop()
+console.log(JSON.stringify(answers))
+`
+
 describe('network / policy / enforcer', () => {
   /** What a program answers that finds this in place of nft. */
   const run = (script: string, nft: string): unknown => {
@@ -130,6 +148,16 @@ describe('network / policy / enforcer', () => {
       rmSync(folder, { recursive: true })
     }
   }
+
+  it('starts the Pod of a clone only once its namespace is isolated, and ignores the policies there', () => {
+    deepEqual(run(cloned, 'PATH=${PATH#*:} exec nft "$@"'), {
+      unknownPod: false,
+      unknownNamespace: false,
+      isolated: true,
+      isReopened: false,
+      inputHooks: 2,
+    })
+  })
 
   it('keeps a Pod waiting while its rules are refused, and nobody else', () => {
     deepEqual(run(waiting, 'echo no room >&2\nexit 1'), [
