@@ -118,6 +118,7 @@ export interface ApiServerOptions extends AdmissionOptions {
 export class ApiServer implements Startable {
   readonly storage: Storage
   readonly tokens: Tokens
+  readonly usage: KubeletUsage
   readonly #options: ApiServerOptions
   readonly #inProcess: InProcessDeps
   readonly #listeners: readonly Listener[]
@@ -161,7 +162,8 @@ export class ApiServer implements Startable {
       nowMs: () => deps.clock.wallMs(),
       flags: options.flags ?? {},
     })
-    const handler = new Handler({ rest, features: deps.features, isWorking: deps.isWorking, aggregation, images: deps.images, tokens: this.tokens, bearers, kubelets: deps.kubelets, paths, serverAddress: options.serverAddress, usage: new KubeletUsage({ kubelets: deps.kubelets, clock: deps.clock, logger: this.#logger }) })
+    this.usage = new KubeletUsage({ kubelets: deps.kubelets, clock: deps.clock, logger: this.#logger })
+    const handler = new Handler({ rest, features: deps.features, isWorking: deps.isWorking, aggregation, images: deps.images, tokens: this.tokens, bearers, kubelets: deps.kubelets, paths, serverAddress: options.serverAddress, usage: this.usage })
     const renderer = { storage: this.storage, nowMs: () => deps.clock.wallMs() }
     const room = new Room(deps.metrics, deps.clock)
     const connections = new Connections(room, deps.clock, deps.metrics)

@@ -79,6 +79,12 @@ export function keepIn(text: string | undefined): number {
   return count
 }
 
+/** The field of the Secret that names the projects which a trial restore starts. */
+export const trialStartField = 'trial-start'
+
+/** The projects in that field. */
+export const projectsIn = (text = ''): readonly string[] => [...new Set(text.match(/[^\s,]+/g))]
+
 /** The schedule that a Secret has. Throws SHOAL_BAD_SCHEDULE. */
 export function scheduleIn(fields: { readonly [name: string]: string | undefined }): Schedule {
   const { to = '', every = '', keep, passphrase, volumes = 'false' } = fields

@@ -372,6 +372,10 @@ export interface RestoreReport {
   readonly failed: readonly string[]
   /** Claims that get their data from a copy. */
   readonly volumes?: readonly RestoredVolume[]
+  /** A project's objects and data all come from the backup, so no newer migration counts as done. */
+  readonly isProject?: boolean
+  /** The progress of a restore that goes on only if the same request is sent again. */
+  readonly waiting?: readonly string[]
   /** Only for the backup of another cluster. */
   readonly origin?: OriginReport | undefined
   /** The keys of the workloads that were asked for. */

@@ -12,6 +12,15 @@ export interface TrialRestore {
   readonly failure?: TrialFailure | undefined
   /** The next trial is due at once. */
   readonly isRequested?: boolean | undefined
+  readonly starts?: readonly TrialStart[] | undefined
+}
+
+/** When a trial last restored a project and saw it become ready. */
+export interface TrialStart {
+  readonly project: string
+  readonly at: string
+  /** Its volumes and folders that are excluded from backups, and so were empty. */
+  readonly without: readonly string[]
 }
 
 interface TrialFailure {

@@ -34,7 +34,11 @@ export function backupTrialLine({ trial, isWriteOnly }: BackupStatus): string {
   const { passedAt, isSample, failure } = trial ?? {}
   const passed = passedAt === undefined ? 'none has passed yet' : `last passed at ${passedAt}${sampleWords(isSample)}`
   const failed = failure === undefined ? '' : `; FAILED at ${failure.at}: ${failure.reason}`
-  return `trial restore: ${passed}${failed}`
+  const starts = (trial?.starts ?? []).map(({ project, at, without }) => {
+    const excluded = without.length === 0 ? '' : `, without the excluded ${without.join(', ')}`
+    return `  ${project}: last restored and started at ${at}${excluded}`
+  })
+  return [`trial restore: ${passed}${failed}`, ...starts].join('\n')
 }
 
 /** `3 volumes (1.2 GB)`. */

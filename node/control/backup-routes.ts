@@ -36,7 +36,8 @@ async function restore(parts: Parts, { query, headers, stream, caller }: Request
   if (source?.['to']?.startsWith(clientScheme) === true) await openPlace(source['to'], source)
   const { RestoreReview } = await import('./restoring/review.ts')
   const review = new RestoreReview(parts, query)
-  const report = await restoreBackup({ ...parts, listSnapshots, review }, stream, {
+  const restoring = { ...parts, listSnapshots }
+  const wish = {
     user: caller?.name,
     namespace: query.namespace,
     selector: query.selector,
@@ -49,8 +50,11 @@ async function restore(parts: Parts, { query, headers, stream, caller }: Request
     wantsNewest: query.newest,
     withoutVolumes: query['without-volumes'],
     nodes: query.nodes?.split(','),
-  })
-  return review.completed(report)
+  }
+  if (query.as === undefined && !query['replace-data'])
+    return review.completed(await restoreBackup({ ...restoring, review }, stream, wish))
+  const { restoreProject } = await import('./restoring/project.ts')
+  return restoreProject(restoring, stream, wish, query.as)
 }
 
 const takeover = () => import('./restoring/takeover.ts')

@@ -3,6 +3,7 @@
 // once, for the command and the dashboard. What the user may not read is `hidden`, and every explanation does without
 // it. Pure.
 import { compareTexts } from '../../protocol/base/text-order.ts'
+import { trialNamespace } from '../backup/model/report.ts'
 import type { Event, Pod, Secret } from '../objects/generated/core-v1.ts'
 import { kinds } from './kinds.ts'
 import type { Item, Kind } from './kinds.ts'
@@ -112,7 +113,9 @@ export class World {
 
   /** The objects of all namespaces of the survey, as far as they may be read. */
   surveyed<T extends Item>(kind: Kind<T>): readonly T[] {
-    return (this.#survey ?? []).flatMap((namespace) => this.list(kind, namespace) ?? [])
+    // A trial restore reports its own result, and its Pods may restart on the way.
+    const counts = ({ metadata }: T, asked: string): boolean => asked !== '' || metadata.namespace !== trialNamespace
+    return (this.#survey ?? []).flatMap((asked) => this.list(kind, asked)?.filter((item) => counts(item, asked)) ?? [])
   }
 
   /** The objects of a namespace that have all the labels. */

@@ -98,6 +98,7 @@ export async function runWorks(
           peer,
           clock,
           images,
+          summaryOf: (node) => api.usage.summary(node),
           survey: async (node, question) => (await holders()).survey(node, question),
           logger: logger.child('daemon'),
         }),

@@ -4,7 +4,10 @@
 import { scheduleChanged } from '../backup/errors.ts'
 import { imageLacksOf } from '../backup/file/images.ts'
 import type { SurveyParts } from '../backup/state/contents.ts'
-import { scheduledTimeoutMs } from '../backup/model/report.ts'
+import { scheduledTimeoutMs, trialNamespace } from '../backup/model/report.ts'
+import type { StartingParts } from '../backup/projects/starting.ts'
+import { hasStagedVolumes } from '../backup/state/transient.ts'
+import { namespaceKey } from '../backup/state/writes.ts'
 import { openPlace } from '../backup/places/place.ts'
 import { thinOut } from '../backup/places/thinning.ts'
 import {
@@ -49,7 +52,7 @@ const tidyKey = 'tidy'
 const trialKey = 'trial'
 const reportKey = 'report'
 
-export interface ScheduledParts extends SurveyParts {
+export interface ScheduledParts extends SurveyParts, Pick<StartingParts, 'summaryOf'> {
   readonly peer: Pick<Peer, 'identity' | 'keys' | 'peers' | 'agreed'>
   readonly clock: Clock
   readonly logger: Logger
@@ -103,6 +106,9 @@ class ScheduledBackup implements Controller {
   }
 
   async #try(signal: AbortSignal): Promise<void> {
+    // A trial that was interrupted has left its clone.
+    if (this.#parts.store.get(namespaceKey(trialNamespace)) !== undefined)
+      await (await import('../backup/projects/starting.ts')).removeTrial(this.#parts)
     if (this.#revision === undefined) return
     const { tryNewestBackup } = await import('./backup-trial.ts')
     const outcome = await tryNewestBackup({ ...this.#parts, state: this.#state }, signal)
@@ -124,6 +130,8 @@ class ScheduledBackup implements Controller {
     if (!isDue && now.revision === this.#tidied?.revision) return
     await tidyRequests(parts, scheduleFields(this.#state)?.['volumes'] === 'true')
     await tidyFolders(parts)
+    if (hasStagedVolumes(parts.store))
+      await (await import('../backup/projects/staging.ts')).discardAbandoned(parts, parts.clock.wallMs())
     if (isDue) this.#unnamedPlaces = await tidyPlaces(parts, this.#unnamedPlaces)
     this.#tidied = now
   }

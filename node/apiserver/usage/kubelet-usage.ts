@@ -2,9 +2,13 @@
 // within a moment. A kubelet that does not answer in time is left out: its node has no figures then, the others have.
 import type { Clock } from '../../base/clock.ts'
 import type { Logger } from '../../base/logger.ts'
+import type { JsonObject } from '../../objects/json.ts'
 import type { KubeletConnections } from '../kubelets/kubelet-connection.ts'
 import { mostUsageBytes, usageFreshMs, usageWaitMs } from '../limits.ts'
 import { fetchStream } from '../kubelets/kubelet-dial.ts'
+
+/** The kubelet measures every volume for it, on a disk that may be busy. */
+const summaryWaitMs = 30_000
 
 /** Rates and sizes, as a kubelet's summary writes them. */
 export interface Figures {
@@ -53,6 +57,11 @@ export class KubeletUsage {
     for (const [node, { atMs }] of this.#asked) if (nowMs - atMs >= usageFreshMs) this.#asked.delete(node)
     const answers = await Promise.all([...nodes].map(async (node): Promise<readonly [string, Summary | undefined]> => [node, await this.#ask(node, nowMs)]))
     return new Map(answers.filter((pair): pair is readonly [string, Summary] => pair[1] !== undefined))
+  }
+
+  /** A node's whole summary, with its disks; undefined if its kubelet does not say. */
+  summary(node: string): Promise<JsonObject | undefined> {
+    return this.#read(node, '/stats/summary', summaryWaitMs)
   }
 
   /** What a node and its Pods used in the last hour; undefined if its kubelet does not say. */

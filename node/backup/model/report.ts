@@ -10,6 +10,9 @@ import { timeMs } from '../../objects/times.ts'
 /** The Lease has the name of the schedule's Secret. */
 export const reportLease = { namespace: 'kube-system', name: 'shoal-backup' } as const
 
+/** Where a trial restore starts a project. */
+export const trialNamespace = 'shoal-trial'
+
 /** The label of the Lease, and the annotation that has the report. */
 export const reportLabel = 'shoal.dev/backup-status'
 

@@ -9,7 +9,8 @@ import { homeOf } from '../../objects/volumes/matching.ts'
 import { agreedLevel } from '../../peer/writes/feature-levels.ts'
 import type { StateReader } from '../../store/types.ts'
 import { volumesTooEarly } from '../errors.ts'
-import { nodeNamed, subjectsIn, volumesNamed } from './objects.ts'
+import { nodeNamed, volumesNamed } from './objects.ts'
+import { lastingSubjects } from './transient.ts'
 import { exclusionsIn, isDefaultSelection, nestedIn, type Selection } from '../volumes/selection.ts'
 import { isNodeTie } from '../volumes/sources.ts'
 import { folderUses, usedFolders } from '../folders/discovery.ts'
@@ -81,7 +82,7 @@ export function planFolders(
 export async function listSources(parts: SurveyParts, selection: Selection): Promise<readonly BackupSource[]> {
   const { store } = parts
   checkSelectionLevel(store, selection)
-  const claims = subjectsIn(store)
+  const claims = lastingSubjects(store)
     .filter((subject) => !isNodeTie(subject))
     .map(({ claim, volume }) => {
       const node = homeOf(volume) ?? ''

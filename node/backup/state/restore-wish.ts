@@ -19,6 +19,8 @@ export interface RestoreWish {
   readonly isTrial: boolean
   /** Objects that are there may be set back; otherwise it does nothing if there are such, and says so. */
   readonly mayChange: boolean
+  /** The caller restores the host folders. */
+  readonly skipsFolders?: boolean | undefined
   readonly withoutSecrets: boolean
   /** The cluster goes on to sign by the keys in the file. */
   readonly takesKeys: boolean

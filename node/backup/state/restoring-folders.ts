@@ -23,6 +23,7 @@ export interface FoldersView extends SurveyParts {
   readonly nowMs: number
   /** Each is `OLD=NEW`. */
   readonly nodes?: readonly string[] | undefined
+  readonly skipsFolders?: boolean | undefined
   /** Folders whose data is not found begin empty. */
   readonly withoutVolumes?: boolean | undefined
 }
@@ -66,7 +67,7 @@ export class RestoredFolders {
     const { backup, store, peer } = this.#view
     const replacements = new Map(this.#view.nodes?.map((given) => this.#replacementIn(given)))
     const uses = folderUses(objectsOf(backup)).filter(({ user }) => restored.has(user))
-    if (uses.length === 0) return
+    if (uses.length === 0 || this.#view.skipsFolders === true) return
     this.#placed = placeFolders({
       wanted: uses,
       saved: backup.volumes.flatMap(({ claim }) => folderIn(claim) ?? []),

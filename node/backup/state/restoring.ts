@@ -10,6 +10,7 @@ import type { Backup, ReadEntry } from '../file/types.ts'
 import type { SurveyParts } from './contents.ts'
 import { type Candidate, inOrder, kinshipOf } from '../restoring/order.ts'
 import { planObject, type RestoreView } from '../restoring/plan.ts'
+import { lineOf, type Planned, titleOf } from '../restoring/planned.ts'
 import { type Place, placeOf, staysAway } from '../restoring/staying.ts'
 import type { Outcome } from '../restoring/types.ts'
 import { type Clock, delay } from '../../base/clock.ts'
@@ -102,14 +103,9 @@ export async function restoreBackup(
   }
 }
 
-/**
- * Only what people are told: an object is planned again before it is written, so that not all of them are in memory.
- */
-interface Planned {
-  readonly candidate: Candidate
-  readonly kind: Exclude<Outcome['kind'], 'keep'>
-  readonly fields: readonly string[]
-}
+/** The same for a backup that has been read, without its keys. */
+export const restoreObjects = (parts: RestoringParts, backup: Backup, wish: RestoreWish): Promise<RestoreReport> =>
+  new Restorer(parts, backup, wish, selectorIn(wish), new Pace(parts.clock, restorePace)).run()
 
 const podResource = 'core/pods'
 const uidOf = (object: JsonObject): string => stringIn(object, 'metadata', 'uid')
@@ -169,6 +165,7 @@ class Restorer {
       store: parts.store,
       survey: parts.survey,
       nodes: wish.nodes,
+      skipsFolders: wish.skipsFolders,
       withoutVolumes: wish.withoutVolumes,
     })
     for (const entry of backup.entries) {
@@ -238,7 +235,7 @@ class Restorer {
     if (found.length > 0) checkVolumesLevel(this.#parts.store)
     for (const claim of this.#data.living)
       this.#notes.push(
-        `${claim} is there, and keeps its data; to get that of the backup, stop its Pods and delete it first`,
+        `${claim} is there, and keeps its data; to get that of the backup, use --namespace with --replace-data`,
       )
   }
 
@@ -496,9 +493,3 @@ class Restorer {
     }
   }
 }
-
-const titleOf = ({ place: { resource, namespace, name } }: Candidate): string =>
-  `${resource} ${namespace === '' ? name : `${namespace}/${name}`}`
-
-const lineOf = ({ candidate, kind, fields }: Planned): string =>
-  kind === 'change' ? `~ ${titleOf(candidate)} (${fields.join(', ')})` : `+ ${titleOf(candidate)}`

@@ -29,7 +29,8 @@ import { type Standing, standingOf } from '../volumes/saving.ts'
 import type { Selection } from '../volumes/selection.ts'
 import { captureGroups, claimSource, type Source } from '../volumes/sources.ts'
 import { volumesLookMs } from './limits.ts'
-import { nodeNamed, subjectsIn, volumesNamed } from './objects.ts'
+import { nodeNamed, volumesNamed } from './objects.ts'
+import { lastingSubjects } from './transient.ts'
 
 export interface SavingParts {
   readonly store: StateReader
@@ -60,7 +61,7 @@ export async function saveVolumes(
   const { store, client } = parts
   for (const folder of folders) await saveFolderVolume(client, folder)
   const sourcesNow = (): readonly Source[] => [
-    ...subjectsIn(store).flatMap((subject) => claimSource(subject, order.selection?.exclude ?? [], order.to)),
+    ...lastingSubjects(store).flatMap((subject) => claimSource(subject, order.selection?.exclude ?? [], order.to)),
     ...folders.flatMap((folder) => folderSource(store, folder)),
   ]
   // An upload that an earlier backup began must end when its volume is excluded.

@@ -9,6 +9,7 @@ import { affordableCost, checkPassphrase } from '../file/sealing.ts'
 import type { BackupEntry, BackupHead, BackupKeys, BackupVolume } from '../file/types.ts'
 import { writeBackup } from '../file/writer.ts'
 import { type Clock, timestamp } from '../../base/clock.ts'
+import { transientKeys } from './transient.ts'
 import { Pace } from './pace.ts'
 import type { ClusterKeys } from '../../peer/keys/cluster-keys.ts'
 import type { Peer } from '../../peer/peer.ts'
@@ -112,6 +113,7 @@ async function rowsOf(
 ): Promise<{ readonly revision: number; readonly rows: readonly StoredValue[] }> {
   for (let attempt = 1; ; attempt++) {
     const revision = store.revision()
+    const isTransient = transientKeys(store)
     const rows: StoredValue[] = []
     try {
       for (let remaining = 1; remaining > 0;) {
@@ -124,7 +126,7 @@ async function rowsOf(
         remaining = part.remaining
         await pace.rest()
       }
-      return { revision, rows }
+      return { revision, rows: rows.filter(({ key }) => !isTransient(key)) }
     } catch (error) {
       if (!expired.is(error) || attempt === backupAttempts) throw error
     }

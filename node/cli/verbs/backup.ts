@@ -18,6 +18,7 @@ import { targetFlags } from '../remote/flags.ts'
 import { sizeText } from '../sizes.ts'
 import { askDaemon, isRemote } from '../target.ts'
 import { type CliContext, defineVerb, type Flags, givenFlags } from '../verb.ts'
+import { trialStartFields, trialStartFlag } from './backups/project.ts'
 import { selectData, selectionFlags } from './backups/selecting.ts'
 import { backUpWithVolumes, checkHoldsVolumes, imagesText } from './backups/with-volumes.ts'
 
@@ -31,6 +32,7 @@ const backupFlags = [
     'include local-path volumes and built or loaded images; implies --seal, and needs a quorum and a folder or bucket',
   ],
   ...selectionFlags,
+  trialStartFlag,
   ['--keys', "include the cluster's signing and encryption keys; implies --seal"],
   passphraseFlag,
   ...targetFlags,
@@ -139,6 +141,7 @@ async function schedule(context: CliContext, flags: BackupFlags, target: string,
     ...(passphrase === undefined ? {} : { passphrase }),
     ...(withVolumes ? { volumes: true } : {}),
     ...selection,
+    ...(await trialStartFields(context, flags)),
   }
   await askDaemon(context, flags, controlRoutes.scheduleBackups.request({ body: { fields } }))
   context.out(
@@ -196,7 +199,7 @@ export const backupVerb = defineVerb({
     'shoal backup - | ssh nas "cat > home.backup"',
   ],
   run: async (context, [target = '.'], flags) => {
-    const [selecting] = givenFlags(flags, ['hostFolders', 'exclude', 'allowLive', 'dryRun'])
+    const [selecting] = givenFlags(flags, ['hostFolders', 'exclude', 'allowLive', 'trialStart', 'dryRun'])
     if (selecting !== undefined && flags.volumes !== true)
       throw badArgument.make({ argument: selecting, expected: '--volumes as well' })
     if (flags.dryRun === true) {
@@ -204,7 +207,8 @@ export const backupVerb = defineVerb({
       return 0
     }
     if (flags.every !== undefined) return schedule(context, flags, target, flags.every)
-    if (flags.onPeers === true) throw badArgument.make({ argument: '--on-peers', expected: '--every as well' })
+    const [scheduling] = givenFlags(flags, ['onPeers', 'trialStart'])
+    if (scheduling !== undefined) throw badArgument.make({ argument: scheduling, expected: '--every as well' })
     if (target === '-' && process.stdout.isTTY)
       throw badArgument.make({ argument: '-', expected: 'output to a pipe or a file, not a terminal' })
     if (flags.volumes === true) {

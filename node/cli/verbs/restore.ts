@@ -1,15 +1,13 @@
 // The verb that brings back what `shoal backup` has saved: from a file, a pipe, or the newest backup of a folder or
 // bucket. The daemon decides and writes; here the file is found and opened, and people are asked before anything that
 // is there is set back.
-import { notABackup } from '../../backup/errors.ts'
 import { readBackupHead } from '../../backup/file/reader.ts'
 import type { BackupHead } from '../../backup/file/types.ts'
-import { backupPrefix, isBackupName, newestOf } from '../../backup/places/names.ts'
 import { passphraseHeader, placeHeader, type RestoredVolume, type RestoreReport } from '../../base/control.ts'
 import { messageOf } from '../../base/errors.ts'
 import { originalResponds } from '../../control/restoring/errors.ts'
 import { controlRoutes } from '../../control/routes.ts'
-import { sourceAt, type Naming, type Source } from '../backup-places.ts'
+import type { Source } from '../backup-places.ts'
 import { confirmed } from '../confirming.ts'
 import { unknownRouteCode } from '../control-client.ts'
 import { badArgument, requestRefused } from '../errors.ts'
@@ -18,8 +16,10 @@ import { targetFlags } from '../remote/flags.ts'
 import { requireOwnMachine } from '../target.ts'
 import { clusterTooOld } from '../team/errors.ts'
 import { type CliContext, defineVerb, type Flags, givenFlags } from '../verb.ts'
+import { backupAt } from './backups/choosing.ts'
 import { awaitData } from './backups/filling.ts'
 import { migrationNote } from './backups/notes.ts'
+import { checkProjectFlags, projectFlags, untilAnswered } from './backups/project.ts'
 import { askWithPlace, type SharedPlace, withSharedPlace } from './backups/sharing.ts'
 import { awaitWorkloads } from './backups/starting.ts'
 import { bothActive, isAsked, takeOver, warnOfOriginal } from './backups/takeover.ts'
@@ -27,6 +27,8 @@ import { bothActive, isAsked, takeOver, warnOfOriginal } from './backups/takeove
 const restoreFlags = [
   ['--dry-run', 'show what would change, without changing it'],
   ['--namespace <name>', 'restore only this namespace and the volumes of its claims'],
+  ...projectFlags,
+  ['--at <time>', 'use the newest backup up to this time, such as 2d, 14:05 or 2026-01-31T14:05'],
   ['--selector <labels>', 'restore only objects that match this label selector'],
   ['--keys', "also restore the cluster's keys, so that kubeconfigs and tokens from before the backup keep working"],
   ['--without-secrets', 'skip Secrets that this cluster cannot decrypt'],
@@ -41,25 +43,10 @@ const restoreFlags = [
 type RestoreFlags = Flags<typeof restoreFlags>
 
 /** The flags that a daemon of 0.2.0 would ignore. */
-const needsV2: readonly (keyof RestoreFlags)[] = ['node', 'rehearse', 'replace']
+const needsV2: readonly (keyof RestoreFlags)[] = ['as', 'replaceData', 'node', 'rehearse', 'replace']
 
 /** While it reads and writes, the daemon says nothing. */
 const silenceMs = 3_600_000
-
-const namingOf = (given: string): Naming => ({
-  prefix: backupPrefix,
-  isFile: isBackupName,
-  choose: (files) => {
-    const { name, ofEach } = newestOf(files, Date.now())
-    if (name === undefined) throw notABackup.make({ reason: `${given} contains no backups` })
-    if (ofEach.length > 1)
-      throw badArgument.make({
-        argument: given,
-        expected: `a single file, since this location has backups of several clusters; their newest are ${ofEach.join(' and ')}`,
-      })
-    return name
-  },
-})
 
 /** The passphrase of a sealed file: asked for only where it is needed. */
 async function passphraseOf(flags: RestoreFlags, source: Source | undefined): Promise<string | undefined> {
@@ -98,7 +85,7 @@ export function describeRestore(report: RestoreReport, isTrial: boolean): readon
     ...(hidden > 0 ? [`and ${hidden} more`] : []),
     ...notes,
     ...volumes.map((volume) => dataLine(volume, would)),
-    ...(volumes.length > 0 && !isOther ? [migrationNote] : []),
+    ...(volumes.length > 0 && !isOther && report.isProject !== true ? [migrationNote] : []),
     summary,
     ...failed.map((line) => `not restored: ${line}`),
   ]
@@ -169,6 +156,8 @@ async function restore(
     const request = route.request({
       query: {
         namespace: flags.namespace,
+        as: flags.as,
+        'replace-data': flags.replaceData,
         selector: flags.selector,
         trial: isTrial,
         change: mayChange,
@@ -184,7 +173,7 @@ async function restore(
       ...(source === undefined ? { stream: process.stdin } : { openStream: source.open }),
       timeoutMs: silenceMs,
     })
-    return askWithPlace(context, flags, request)
+    return untilAnswered(context, () => askWithPlace(context, flags, request))
   }
   const first = await askFirst(context, flags, (unlessAlive) => ask(flags.yes === true, unlessAlive))
   if (first === undefined) return declined(context)
@@ -211,9 +200,12 @@ export const restoreVerb = defineVerb({
     'shoal restore home.backup',
     'shoal restore home.backup --namespace shop --dry-run',
     'shoal restore s3://backups/home',
+    'shoal restore s3://backups/home --namespace shop --as shop-test',
+    'shoal restore s3://backups/home --namespace shop --replace-data --at 2d',
     'shoal restore s3://backups/home --rehearse',
   ],
   run: async (context, [given], flags) => {
+    checkProjectFlags(given, flags, givenFlags(flags, ['selector', 'keys', 'node', 'rehearse', 'replace']))
     const [contrary] = flags.replace === true ? givenFlags(flags, ['rehearse', 'namespace', 'selector']) : []
     if (contrary !== undefined)
       throw badArgument.make({ argument: `--replace ${contrary}`, expected: 'only one of the two' })
@@ -224,7 +216,7 @@ export const restoreVerb = defineVerb({
         'restore --keys',
         'It would invalidate your kubeconfig. Without --keys, you can restore everything else from here',
       )
-    const source = given === '-' ? undefined : await sourceAt(context, given, namingOf(given))
+    const source = given === '-' ? undefined : await backupAt(context, given, flags.at)
     const passphrase = await passphraseOf(flags, source)
     if (source === undefined) return restore(context, flags, { passphrase })
     const cluster = async (): Promise<string> => (await headOf(source)).cluster

@@ -16,7 +16,7 @@ import { isOwnVolume } from '../../objects/volumes/classes.ts'
 import { type Copy, sourcesOf } from '../model/copies.ts'
 import { holderWords } from '../model/names.ts'
 import { homeOf } from '../../objects/volumes/matching.ts'
-import { filling, isToBeFilled, replaces } from '../../objects/volumes/replacement.ts'
+import { filling, fillNested, isToBeFilled, replaces } from '../../objects/volumes/replacement.ts'
 import { instantOf } from '../model/replacing/choices.ts'
 import { type Filling, fillingAnnotation, fillingOf, orderOf } from '../model/replacing/filling.ts'
 import { isFilledOnlyIfMissing } from '../model/restoring.ts'
@@ -176,6 +176,7 @@ export class Filler {
         restic,
         copy,
         held,
+        isNested: volume.metadata.annotations?.[fillNested] !== undefined,
         folder: join(volumesDirectory, name),
         workshop: folders.workshop(name),
         report,

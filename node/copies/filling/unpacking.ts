@@ -4,6 +4,7 @@ import { mkdir, realpath, rename, rm, statfs } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import type { Clock } from '../../base/clock.ts'
 import type { Copy } from '../model/copies.ts'
+import { nestedEntry } from '../../objects/volumes/replacement.ts'
 import { ifMissing } from '../../platform/failures.ts'
 import { syncFileSystem } from '../../platform/files/sync.ts'
 import { runCommand } from '../../platform/processes.ts'
@@ -30,6 +31,8 @@ export interface Unpacking {
   /** What the folder holds now, if that is known. */
   readonly held: Copy | undefined
   readonly folder: string
+  /** See `fillNested`. */
+  readonly isNested?: boolean
   /** A place for the work, on the same file system. */
   readonly workshop: string
   /** Says how many percent are there. */
@@ -49,7 +52,7 @@ export async function unpack(folders: VolumeFolders, clock: Clock, work: Unpacki
     if (changes === undefined) {
       await folders.remove(folder)
       await checkRoom(workshop, copy)
-      await folders.make(next)
+      if (work.isNested !== true) await folders.make(next)
       await measuring(clock, work, restic.restore(copy.id, workshop, [`--include=/${name}`]))
     } else {
       await rename(folder, next)
@@ -63,13 +66,22 @@ export async function unpack(folders: VolumeFolders, clock: Clock, work: Unpacki
     }
     if ((await realpath(next)) !== join(await realpath(workshop), name))
       throw notCopied.make({ reason: 'the copy contains no folder' })
-    await sync(next)
+    const whole = work.isNested === true ? await nested(folders, next) : next
+    await sync(whole)
     signal.throwIfAborted()
-    await rename(next, folder)
+    await rename(whole, folder)
     await sync(folder)
   } finally {
     await folders.remove(workshop)
   }
+}
+
+/** Moves a file or folder into a new folder beside it, and answers that. */
+async function nested(folders: VolumeFolders, entry: string): Promise<string> {
+  const outer = `${entry}.outer`
+  await folders.make(outer)
+  await rename(entry, join(outer, nestedEntry))
+  return outer
 }
 
 async function changesSince({ restic, copy, held }: Unpacking, name: string): Promise<Changes | undefined> {

@@ -3,7 +3,7 @@ import { isAhead } from '../../base/ahead.ts'
 import { backOffMs } from '../../base/back-off.ts'
 import { timestamp } from '../../base/clock.ts'
 import type { TrialRestore } from '../../base/volume-status.ts'
-import { isTrue, numberIn, stringIn } from '../../objects/access.ts'
+import { isTrue, numberIn, objectsIn, stringIn, stringsIn } from '../../objects/access.ts'
 import type { Json } from '../../objects/json.ts'
 import { timeMs } from '../../objects/times.ts'
 import { unlessEmpty } from './stored.ts'
@@ -32,7 +32,13 @@ export function trialIn(value: Json | undefined): TrialRestore | undefined {
   const reason = stringIn(value, 'failure', 'reason')
   const tries = numberIn(value, 'failure', 'tries') ?? 1
   const isDamage = isTrue(value, 'failure', 'isDamage')
+  const starts = objectsIn(value, 'starts').map((one) => ({
+    project: stringIn(one, 'project'),
+    at: stringIn(one, 'at'),
+    without: stringsIn(one, 'without'),
+  }))
   return {
+    ...(starts.length === 0 ? {} : { starts }),
     passes: numberIn(value, 'passes') ?? 0,
     passedAt,
     isSample: isTrue(value, 'isSample'),

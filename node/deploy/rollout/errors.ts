@@ -9,6 +9,13 @@ export const namespaceTaken = defineError<{ readonly namespace: string; readonly
     'Rename the project with --project-name. If the namespace is meant for it, add the labels with `kubectl label namespace`.',
 })
 
+/** A deployment would give a clone the hosts and host folders of production. */
+export const namespaceIsolated = defineError<{ readonly namespace: string }>({
+  code: 'SHOAL_NAMESPACE_ISOLATED',
+  message: ({ namespace }) => `the namespace ${namespace} is isolated: it has a clone from \`shoal restore --as\``,
+  remedy: 'Choose another name with --project-name, or delete the clone with `kubectl delete namespace`.',
+})
+
 export const namespaceEnding = defineError<{ readonly namespace: string }>({
   code: 'SHOAL_NAMESPACE_ENDING',
   message: ({ namespace }) => `the namespace ${namespace} is being deleted`,

@@ -2,8 +2,9 @@
 import { ifAlreadyExists, ifNotFound } from '../../client/errors.ts'
 import { namespaces } from '../../client/resource-types.ts'
 import type { Namespace } from '../../objects/generated/core-v1.ts'
+import { hasIsolatedLabel } from '../../objects/services/isolated.ts'
 import { type Conversion, managerLabel, projectLabel, type ProjectObject } from '../convert/types.ts'
-import { namespaceEnding, namespaceTaken, objectsTaken } from './errors.ts'
+import { namespaceEnding, namespaceIsolated, namespaceTaken, objectsTaken } from './errors.ts'
 import { keyOf, manager, projectOf } from './kinds.ts'
 import { readObjects } from './reading.ts'
 import type { Session } from './session.ts'
@@ -14,11 +15,12 @@ function namespaceIn({ objects }: Conversion): Namespace {
   return objects.find((object) => object.kind === 'Namespace') ?? { metadata: {} }
 }
 
-/** Whether the namespace is there. Throws SHOAL_NAMESPACE_TAKEN and SHOAL_NAMESPACE_ENDING. */
+/** Whether the namespace is there. Throws SHOAL_NAMESPACE_TAKEN, SHOAL_NAMESPACE_ISOLATED and SHOAL_NAMESPACE_ENDING. */
 async function checkNamespace({ client, namespace }: Place, project: string): Promise<boolean> {
   const present = await client.resource(namespaces).get(namespace).catch(ifNotFound(undefined))
   if (present === undefined) return false
   if (present.metadata.deletionTimestamp !== undefined) throw namespaceEnding.make({ namespace })
+  if (hasIsolatedLabel(present)) throw namespaceIsolated.make({ namespace })
   if (projectOf(present) !== project)
     throw namespaceTaken.make({ namespace, labels: `${projectLabel}=${project} ${managerLabel}=${manager}` })
   return true

@@ -29,6 +29,10 @@ export const previousVolume = 'shoal.dev/previous-volume'
  * On a new PersistentVolume: the copies that it is filled from. Its peer then writes `copiedAt`; no Pod gets it before.
  */
 export const fillAnnotation = 'shoal.dev/fill-from'
+/** On the same: the copy, which may be of a single file, becomes the entry `nestedEntry` in the volume. */
+export const fillNested = 'shoal.dev/fill-nested'
+/** See `fillNested`. */
+export const nestedEntry = 'data'
 /** On a new volume, until its claim has it: the volume whose place it is to take. */
 export const replaces = 'shoal.dev/replaces'
 /** On a volume that is filled from copies: how far its kubelet is, as JSON (filling.ts). */

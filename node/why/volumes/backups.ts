@@ -58,7 +58,8 @@ function trialCause({ trial }: BackupReport): Cause | undefined {
     'The trial restore of a backup failed',
     failure.reason,
     'Check the backup location; Shoal repeats the trial. Backups share the data of volumes and images, so if that is ' +
-      `damaged, run ${scheduleCommand} with a new folder or prefix.`,
+      `damaged, run ${scheduleCommand} with a new folder or prefix. If a project did not start, ` +
+      'try it with `shoal restore LOCATION --namespace PROJECT --as NAME`.',
   )
   return about('trial restore', cause)
 }

@@ -113,6 +113,7 @@ export const stateGuards: readonly Guard<NodeBench>[] = [
     command: 'backup',
     args: `folders --volumes --host-folders ${sealed}`,
     role,
+    unless: ['--dry-run'],
     routes: ['POST /backup/sources'],
     effect: 'measures and saves host folders',
     arrange: anyBackupIn('folders'),
@@ -167,6 +168,20 @@ export const stateGuards: readonly Guard<NodeBench>[] = [
       await created(node, 'replaced')
       await node.users.shoal('backup', 'whole.backup')
       return edited(node, 'replaced')
+    },
+  },
+  {
+    command: 'restore',
+    args: `project ${sealed} --namespace default --replace-data`,
+    role,
+    needs: ['--yes'],
+    unless: ['--dry-run', '--as=clone'],
+    effect: 'stops a project, and replaces its objects and data',
+    arrange: async (node) => {
+      await created(node, 'project')
+      backupsIn(node, 'project')
+      await node.users.shoal('backup', 'project', '--volumes', sealed)
+      return edited(node, 'project')
     },
   },
   {
