@@ -102,6 +102,7 @@ export function filesSuite(): void {
     equal(readFileSync(join(target, oddName), 'utf8'), oddName)
     assertFails(await extract('--at', '2026-01-03'), /already exists/)
     assertFails(await extract('--at', '2025-01-01'), /no backups from/, 2)
+    assertFails(await backups('extract', 'shop/data', '-'), /not written to standard output/, 2)
     deepEqual(readdirSync(target), [oddName])
   })
 

@@ -7,6 +7,7 @@ import {
   withSnapshotFiles,
 } from '../../../backup/restic/snapshot-files.ts'
 import { untilInterrupted } from '../../deploying/watching.ts'
+import { badArgument } from '../../errors.ts'
 import { sizeText } from '../../sizes.ts'
 import type { CliContext } from '../../verb.ts'
 
@@ -62,6 +63,8 @@ export function extractFiles(
   { snapshot, title, names }: Selection,
   folder: string,
 ): Promise<number> {
+  if (folder === '-')
+    throw badArgument.make({ argument: '-', expected: 'a folder, since files are not written to standard output' })
   const target = resolve(folder, names.at(-1) ?? basename(title))
   return withFiles(context, snapshot, async (files) => {
     await files.extract(names, target)

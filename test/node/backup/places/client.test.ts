@@ -59,6 +59,8 @@ describe('backup / places / client', function () {
     const { place } = await connect()
     for (const file of [...own, `../${name}`, 'volumes/in-backups/../../notes']) {
       await rejects(place.open(file), notAllowed)
+      await rejects(place.copy(file, name), notAllowed)
+      await rejects(place.copy(name, file), notAllowed)
       await rejects(place.save(file, Readable.from([])), notAllowed)
       await rejects(place.remove(file), notAllowed)
     }

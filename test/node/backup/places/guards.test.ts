@@ -60,6 +60,22 @@ describe('backup / places / guards', () => {
     )
   })
 
+  it('copies the index and then the missing data of a repository, and stops at a failure', async () => {
+    const files = placeFiles(site.place)
+    const next = `${testKey}-2`
+    for (const kind of ['data', 'index', 'keys', 'snapshots'] as const)
+      await files.save(repository, { kind, name: 'aa' }, bytesOf('x'), 1)
+    for (const name of [repository, next]) await files.save(name, { kind: 'data', name: 'bb' }, bytesOf('x'), 1)
+    const copyData = async (signal = new AbortController().signal) => files.copyData?.(repository, next, signal)
+    const copied: string[] = []
+    site.place.copy = async (_from, to) => void copied.push(to)
+    await rejects(copyData(AbortSignal.abort()), /aborted/)
+    await copyData()
+    deepEqual(copied, [`volumes/${next}/index/aa`, `volumes/${next}/data/aa/aa`])
+    site.place.copy = () => Promise.reject(new Error('not implemented'))
+    await rejects(copyData(), /not implemented/)
+  })
+
   it('does not take an unreadable file for a missing one', async () => {
     const files = placeFiles(site.place)
     await site.place.save(`volumes/${repository}/config.old`, bytesOf('x'))
