@@ -80,9 +80,12 @@ export class ChangeLog {
     // In this order, a file that is closed meanwhile is not missed.
     this.#addOpenFiles(pids)
     this.#readEvents()
-    const linked = this.#inodesWithUnknownNames()
-    if (this.#hasGaps || linked.length > 0) await this.scan()
-    for (const inode of linked) this.#scannedInodes.add(inode)
+    const unknown = this.#filesWithUnknownNames()
+    const written = unknown.filter((entry) => this.#isRecent(entry))
+    const needsScan = this.#hasGaps || written.length > 0
+    if (needsScan) await this.scan()
+    for (const { ino } of written) this.#scannedInodes.add(ino)
+    await this.#addNamesOfUnchanged(needsScan ? this.#filesWithUnknownNames() : unknown)
     return [...pathsOf(this.#changes)]
   }
 
@@ -158,17 +161,28 @@ export class ChangeLog {
       this.#addIfRecent(`${this.#volume}/${path}`, earlierMs)
   }
 
+  /** A renamed directory is staged with its unchanged files. They would come apart from names that are not staged. */
+  async #addNamesOfUnchanged(unknown: readonly Entry[]): Promise<void> {
+    const inodes = new Set(unknown.filter((entry) => !this.#isRecent(entry)).map(({ ino }) => ino))
+    if (inodes.size === 0) return
+    for await (const path of find(this.#volume, '!', '-type', 'd', '-links', '+1')) {
+      const entry = entryAt(path)
+      if (entry !== undefined && inodes.has(entry.ino)) this.#add(path)
+    }
+    for (const inode of inodes) this.#scannedInodes.add(inode)
+  }
+
   /** A write changes a file under all its names, but only one gets an event. */
-  #inodesWithUnknownNames(): readonly number[] {
-    const unknownNames = new Map<number, number>()
+  #filesWithUnknownNames(): readonly Entry[] {
+    const linked: Entry[] = []
     for (const path of pathsOf(this.#changes)) {
       if (path.endsWith('/')) continue
       for (const entry of list('.', path, this.#isExcluded).values()) {
-        if (!isLinked(entry) || !this.#isRecent(entry) || this.#scannedInodes.has(entry.ino)) continue
-        unknownNames.set(entry.ino, (unknownNames.get(entry.ino) ?? entry.nlink) - 1)
+        if (isLinked(entry) && !this.#scannedInodes.has(entry.ino)) linked.push(entry)
       }
     }
-    return [...unknownNames].flatMap(([inode, count]) => (count > 0 ? [inode] : []))
+    const namesByInode = Map.groupBy(linked, ({ ino }) => ino)
+    return [...namesByInode.values()].flatMap((names) => names.find(({ nlink }) => nlink > names.length) ?? [])
   }
 
   #addIfRecent(path: string, earlierMs = 0): void {

@@ -47,8 +47,9 @@ describe('kubelet / volumes / instant / tracking / change log', () => {
   before(async () => {
     home = mkdtempSync(join(tmpdir(), 'shoal-changes-'))
     process.chdir(home)
-    const script = `for v in mapped linked unwatched flooded; do
-      for d in a b c; do mkdir -p $v/$d; echo > $v/$d/1; echo > $v/$d/2; done; done; ln linked/a/1 linked/b/link`
+    const script = `for v in mapped linked moved unwatched flooded; do
+      for d in a b c; do mkdir -p $v/$d; echo > $v/$d/1; echo > $v/$d/2; done; done
+      ln linked/a/1 linked/b/link; ln moved/a/1 'moved/b/a link'; ln moved/b/2 moved/c/link`
     execFileSync('sh', ['-ec', script])
     await pause(settleMs + 50)
   })
@@ -70,6 +71,10 @@ describe('kubelet / volumes / instant / tracking / change log', () => {
 
   it('has all names of a file', async () => {
     deepEqual(await changesAfterScan('linked', () => truncateSync('linked/a/1')), ['a/1', 'b/link'])
+  })
+
+  it('has all names of an unchanged file whose directory is renamed, but no other hard links', async () => {
+    deepEqual(await changesAfterScan('moved', () => renameSync('moved/a', 'moved/d')), ['a', 'b/a link', 'd'])
   })
 
   it('scans where it has no watches left', async () => {
