@@ -4,7 +4,7 @@ import type { RestoreReport } from '../../base/control.ts'
 import { ifAlreadyExists, ifNotFound } from '../../client/errors.ts'
 import * as types from '../../client/resource-types.ts'
 import { volumeFor } from '../../controllers/persistent-volume/provisioning.ts'
-import { fillingFrom } from '../../copies/api.ts'
+import { fillingFrom, isToBeFilled } from '../../copies/api.ts'
 import type { Namespace, Node } from '../../objects/generated/core-v1.ts'
 import { dnsLabel } from '../../objects/names.ts'
 import { isolatedLabel } from '../../objects/services/isolated.ts'
@@ -15,7 +15,7 @@ import { notKeptAnnotation } from '../../objects/volumes/deleted.ts'
 import { folderIn } from '../../objects/volumes/host-folders.ts'
 import { fillNested } from '../../objects/volumes/replacement.ts'
 import { restoreRefused } from './errors.ts'
-import { nodeNamed } from '../state/objects.ts'
+import { claimNamed, nodeNamed, volumesNamed } from '../state/objects.ts'
 import { cloneOfAnnotation, isClone } from '../state/transient.ts'
 import { type ClonePlan, type CloneVolume, planClone } from './clone-plan.ts'
 import { clonePriority } from './clone-pods.ts'
@@ -48,6 +48,15 @@ async function isBegun({ client }: ProjectParts, project: SavedProject, as: stri
     throw refused(`${as} is a clone of ${origin}; run \`kubectl delete namespace ${as}\` first`)
   return true
 }
+
+/** The claims that an earlier run has given their data. The clone may have changed it since. */
+const filledClaims = ({ store }: ProjectParts, as: string): readonly string[] =>
+  volumesNamed(store)
+    .filter((volume) => volume.spec?.claimRef?.namespace === as && !isToBeFilled(volume))
+    .filter(
+      ({ metadata, spec }) => claimNamed(store, `${as}/${spec?.claimRef?.name}`)?.spec?.volumeName === metadata.name,
+    )
+    .flatMap(({ spec }) => spec?.claimRef?.name ?? [])
 
 async function createVolume(
   parts: ProjectParts,
@@ -126,6 +135,8 @@ export async function restoreClone(
     withoutVolumes === true ? [] : unintendedGaps(project).map((gap) => `${gap}; --without-volumes starts it empty`)
   refuseIfAny(namespace, [...plan.refusals, ...unaccepted])
   await isBegun(parts, project, as)
+  const kept = filledClaims(parts, as)
+  const keptNote = `${as} already has data, which is kept with its changes: ${kept.join(', ')}`
   await (isTrial ? project.provide(false) : createClone(parts, project, as, plan))
   const folders = plan.volumes.filter(({ title }) => folderIn(title) !== undefined)
   return {
@@ -137,13 +148,16 @@ export async function restoreClone(
       ...(plan.leftOut.length === 0 ? [] : [`left out: ${plan.leftOut.join(', ')}`]),
       ...gaps.map((gap) => `${gap}, so it starts empty`),
       ...folders.map(({ title, claim }) => `${as}/${claim.metadata.name} takes the place of ${title}`),
+      ...(kept.length === 0 ? [] : [`${keptNote}. For a fresh clone, run \`kubectl delete namespace ${as}\` first`]),
     ],
     failed: [],
     workloads: plan.objects
       .filter(({ type }) => type.group === 'apps')
       .map(({ type, object }) => `/registry/apps/${type.resource}/${as}/${object.metadata.name}`),
     volumes: plan.volumes.flatMap(({ claim, copy }) =>
-      copy === undefined ? [] : [{ claim: `${as}/${claim.metadata.name}`, at: copy.at }],
+      copy === undefined || kept.includes(claim.metadata.name ?? '')
+        ? []
+        : [{ claim: `${as}/${claim.metadata.name}`, at: copy.at }],
     ),
   }
 }
