@@ -80,7 +80,9 @@ export class InPlaceBackup {
   }
 
   async #save(folder: string, options: BackupOptions): Promise<Part> {
-    const notes = await notesOf(folder, this.#signal)
-    return { ...(await this.#session.saveTree(folder, options)), notes }
+    const [saving, noting] = [this.#session.saveTree(folder, options), notesOf(folder, this.#signal)]
+    // Restic must have ended before a failure lets the next run begin.
+    await Promise.allSettled([saving, noting])
+    return { ...(await saving), notes: await noting }
   }
 }
