@@ -1,7 +1,7 @@
 // What volumes of a storage driver cost: how much later a Pod is Ready that has one, how long until a StatefulSet runs
 // elsewhere with its data when its machine is killed, and whether Pods wait for each other's drivers. The driver is the
 // tests' own; its volumes are folders, so that hardly any of the time is the driver's. Before that, what copies of
-// `local-path` volumes cost (parts/volume-copies.ts).
+// `local-path` volumes and their backups cost (parts/volume-copies.ts, parts/volume-backups.ts).
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Client } from '../../node/client/client.ts'
@@ -10,6 +10,7 @@ import type { PersistentVolumeClaimSpec, Pod, Volume } from '../../node/objects/
 import { ClusterStorage, diskClass } from '../support/csi/cluster-storage.ts'
 import { BenchCluster, describeLoad, isServing, secondsUntil } from './cluster.ts'
 import { answer, benchOptions, count, type Figure, timerSpread } from './figures.ts'
+import { backupFigures } from './parts/volume-backups.ts'
 import { copiesFigures } from './parts/volume-copies.ts'
 import { compared, inTurns } from './turns.ts'
 
@@ -210,7 +211,7 @@ async function crowded(
 async function main(): Promise<number> {
   const options = benchOptions(process.argv.slice(2))
   const say = (line: string): void => void (options.json ? process.stderr : process.stdout).write(`${line}\n`)
-  const ofCopies = await copiesFigures(options.quick, say)
+  const ofCopies = [...(await copiesFigures(options.quick, say)), ...(await backupFigures(options.quick, say))]
   const cluster = await BenchCluster.open(undefined)
   let storage: ClusterStorage | undefined
   try {

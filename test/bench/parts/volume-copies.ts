@@ -2,7 +2,7 @@
 // daemon's own, with a holder on this machine; the Pod is a process that never stops writing. Root measures on disks of
 // each type, others on the temporary folder's.
 import { randomBytes } from 'node:crypto'
-import { closeSync, cpSync, mkdirSync, mkdtempSync, openSync, rmSync, writeSync } from 'node:fs'
+import { closeSync, mkdirSync, mkdtempSync, openSync, readdirSync, rmSync, writeSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
@@ -20,6 +20,7 @@ import type { VolumeInstants } from '../../../node/kubelet/volumes/instant/types
 import { assignmentAnnotation } from '../../../node/copies/model/assignment.ts'
 import { copiesNamespace, keyField, keySecretName } from '../../../node/copies/model/names.ts'
 import { recordOf } from '../../../node/copies/model/record.ts'
+import { tagOf } from '../../../node/copies/model/requests.ts'
 import { storedText } from '../../../node/copies/model/stored.ts'
 import { systemClock } from '../../../node/platform/clock.ts'
 import { type CommandOptions, runCommand } from '../../../node/platform/processes.ts'
@@ -32,7 +33,8 @@ const bounds = { roundRatio: 1.5, frozenSeconds: 1 } as const
 const mebibyte = 1024 * 1024
 /** The data are made of pieces of this size; each round changes every hundredth. */
 const pieceBytes = 100 * 1024
-const [volume, key, password] = ['data', '0123456789abcdef', 'bench']
+export const volume = 'data'
+const [key, password] = ['0123456789abcdef', 'bench']
 
 /** Where a piece lies. */
 type Shape = (piece: number) => { readonly file: string; readonly position: number }
@@ -53,7 +55,7 @@ export interface CopiesSetting {
 /**
  * With a signal it has a session of its own, as the round's restic has: the kernel shares processors out by sessions.
  */
-async function run(file: string, args: readonly string[], options: CommandOptions = {}): Promise<void> {
+export async function run(file: string, args: readonly string[], options: CommandOptions = {}): Promise<void> {
   const { status, stderr } = await runCommand(file, args, { ...options, signal: new AbortController().signal })
   if (status !== 0) throw new Error(`${file} ended with status ${status}: ${stderr}`)
 }
@@ -69,16 +71,23 @@ function writePieces(folder: string, { shape, mebibytes }: CopiesSetting, first:
   }
 }
 
-async function seconds(work: () => Promise<unknown>): Promise<number> {
+export async function seconds(work: () => Promise<unknown>): Promise<number> {
   const startMs = performance.now()
   await work()
   return (performance.now() - startMs) / 1000
 }
 
-/** What makes a round, and answers the name of its repository. */
-function roundsOf(bench: InstantBench, home: string, onFrozen: (frozenMs: number) => void): () => Promise<string> {
+/** What makes a round, and answers the name of its repository. A backup has no `everyMs`. */
+export function roundsOf(
+  bench: InstantBench,
+  home: string,
+  onFrozen: (frozenMs: number) => void,
+  everyMs: number | undefined,
+): () => Promise<string> {
   const client = createClient(bench.api)
-  const assignment = { key, holders: ['holder'], everyMs: 300_000, requests: [] }
+  const requests = everyMs === undefined ? [{ by: 'backup', id: '1', to: 'place:bench' }] : []
+  const holder = requests[0]?.to ?? 'holder'
+  const assignment = { key, holders: everyMs === undefined ? [] : [holder], everyMs, requests }
   bench.api.put('/api/v1/persistentvolumes', {
     metadata: { name: volume, annotations: { [assignmentAnnotation]: storedText(assignment) } },
   })
@@ -116,7 +125,7 @@ function roundsOf(bench: InstantBench, home: string, onFrozen: (frozenMs: number
   }
   const order = {
     assignment,
-    deliveries: [{ holder: 'holder', tags: [] }],
+    deliveries: [{ holder, tags: requests.map(tagOf) }],
     learnt: new Map<string, Learnt>(),
     signal: new AbortController().signal,
   }
@@ -133,7 +142,23 @@ function roundsOf(bench: InstantBench, home: string, onFrozen: (frozenMs: number
   }
 }
 
-function plainFolder(): Disk {
+/** What saves the live folder with plain restic, into a clone of a repository that has had its first round. */
+export async function resticAlone(bench: InstantBench, home: string, repository: string): Promise<() => Promise<void>> {
+  const clone = join(home, 'alone')
+  await run('cp', ['-al', join(home, 'held', repository), clone])
+  const env = {
+    ...process.env,
+    RESTIC_REPOSITORY: clone,
+    RESTIC_PASSWORD: password,
+    RESTIC_CACHE_DIR: join(home, 'cache-alone'),
+  }
+  const backUp = (...more: string[]): Promise<void> =>
+    run('nice', ['-n', '19', 'restic', 'backup', '--quiet', ...more, volume], { env, cwd: bench.volumesDirectory })
+  await backUp('--parent', ...readdirSync(join(clone, 'snapshots')))
+  return () => backUp()
+}
+
+export function plainFolder(): Disk {
   const folder = mkdtempSync(join(tmpdir(), 'shoal-bench-volume-'))
   return { folder, remove: () => rmSync(folder, { recursive: true }) }
 }
@@ -153,18 +178,8 @@ export async function measureCopies(setting: CopiesSetting, say: (line: string) 
     await bench.run('pod', volume, ['perl', '-e', writing, shapes[shape](0).file])
     await pause(settleMs)
     const frozenMs: number[] = []
-    const round = roundsOf(bench, home.folder, (tookMs) => frozenMs.push(tookMs))
-    // With the same key file both spend the same time on deriving the key.
-    cpSync(join(home.folder, 'held', await round()), join(home.folder, 'alone'), { recursive: true })
-    const env = {
-      ...process.env,
-      RESTIC_REPOSITORY: join(home.folder, 'alone'),
-      RESTIC_PASSWORD: password,
-      RESTIC_CACHE_DIR: join(home.folder, 'cache-alone'),
-    }
-    const alone = () =>
-      run('nice', ['-n', '19', 'restic', 'backup', '--quiet', volume], { env, cwd: bench.volumesDirectory })
-    await alone()
+    const round = roundsOf(bench, home.folder, (tookMs) => frozenMs.push(tookMs), 300_000)
+    const alone = await resticAlone(bench, home.folder, await round())
     const turns = await inTurns(rounds, {
       baseline: async (number) => {
         writePieces(folder, setting, number + 1, 100)

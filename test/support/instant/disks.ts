@@ -14,12 +14,12 @@ export interface Disk {
 }
 
 /** XFS wants 300 MiB at least. Only what is written takes room. */
-export function makeDisk(type: FileSystem, mebibytes: number): Disk {
+export function makeDisk(type: FileSystem, mebibytes: number, mkfsOptions: readonly string[] = []): Disk {
   const home = mkdtempSync(join(tmpdir(), 'shoal-disk-'))
   const [image, folder] = [join(home, 'image'), join(home, 'mounted')]
   mkdirSync(folder)
   execFileSync('truncate', ['--size', `${mebibytes}M`, image])
-  execFileSync(`mkfs.${type}`, ['-q', image], { stdio: 'pipe' })
+  execFileSync(`mkfs.${type}`, ['-q', ...mkfsOptions, image], { stdio: 'pipe' })
   execFileSync('mount', ['-o', 'loop', image, folder])
   return {
     folder,
