@@ -1,5 +1,6 @@
 // Why a workload does not have the Pods that it wants: they cannot be made, or they do not run. Of Jobs and CronJobs,
 // why they fail. Pure.
+import { holdName } from '../backup/model/report.ts'
 import { compareTexts } from '../../protocol/base/text-order.ts'
 import { broken, note, quoting, waiting } from '../base/findings/finding.ts'
 import type { DaemonSet, Deployment, ReplicaSet, StatefulSet } from '../objects/generated/apps-v1.ts'
@@ -51,6 +52,8 @@ export const podsOf = (workload: Workload, world: World): readonly Pod[] | undef
   chosenBy(kinds.pods, workload, world)
 
 function refusalRemedy(message: string): string {
+  if (message.includes(`quota: ${holdName}`))
+    return 'Its data is being restored. If `shoal restore --replace-data` was interrupted, repeat it with the same backup.'
   if (message.includes('exceeded quota')) return 'Raise that ResourceQuota, or request less.'
   if (message.includes('failed quota'))
     return 'The ResourceQuota of the namespace requires these in the resources of every container.'

@@ -12,6 +12,8 @@ export const reportLease = { namespace: 'kube-system', name: 'shoal-backup' } as
 
 /** Where a trial restore starts a project. */
 export const trialNamespace = 'shoal-trial'
+/** The ResourceQuota that allows a project no Pods while its data is switched. */
+export const holdName = 'shoal-restore-in-progress'
 
 /** The label of the Lease, and the annotation that has the report. */
 export const reportLabel = 'shoal.dev/backup-status'

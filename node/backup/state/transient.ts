@@ -3,6 +3,7 @@
 import type { Namespace, PersistentVolume } from '../../objects/generated/core-v1.ts'
 import { hasIsolatedLabel } from '../../objects/services/isolated.ts'
 import type { StateReader } from '../../store/types.ts'
+import { holdName } from '../model/report.ts'
 import type { Subject } from '../volumes/saving.ts'
 import { claimsPrefix, objectAt, subjectsIn, volumesNamed, volumesPrefix } from './objects.ts'
 
@@ -10,8 +11,6 @@ import { claimsPrefix, objectAt, subjectsIn, volumesNamed, volumesPrefix } from 
 export const cloneOfAnnotation = 'shoal.dev/clone-of'
 /** On a volume until the switch: the namespace whose data it is to become. */
 export const stagedAnnotation = 'shoal.dev/staged-for'
-/** The ResourceQuota that allows a project no Pods while its data is switched. */
-export const holdName = 'shoal-restore-in-progress'
 
 const namespacesPrefix = '/registry/core/namespaces/'
 

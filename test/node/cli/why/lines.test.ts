@@ -123,6 +123,15 @@ describe('cli / why / objects', function () {
     )
   })
 
+  it('a project that an unfinished restore keeps stopped', async () => {
+    await cluster.fill(
+      'restoring',
+      '{apiVersion: v1, kind: ResourceQuota, metadata: {name: shoal-restore-in-progress}, spec: {hard: {pods: "0"}}}',
+    )
+    await cluster.apply('restoring', deployment('held', 1))
+    await says('deployment/held', 'restoring', /--replace-data` was interrupted, repeat it/)
+  })
+
   it('a Job that has failed, and a CronJob', async () => {
     const template = '{spec: {restartPolicy: Never, containers: [{name: c, image: "busybox:1"}]}}'
     await cluster.fill(
