@@ -187,6 +187,13 @@ const otherVersions: Job = {
   after: [sitePrograms.name],
 }
 
+/** The application of docs/protect.md. */
+const wordpress: Job = {
+  ...otherVersions,
+  name: 'wordpress-images',
+  command: 'node test/support/images/wordpress-images.ts',
+}
+
 const afterDownloads = (job: Job): Job => ({
   ...job,
   after: [sitePrograms.name, ...(job.name.startsWith('e2e-conda-') ? [condaPrograms.name] : [])],
@@ -211,6 +218,7 @@ const unattended = clusterJobs('test/e2e/unattended', [])
   .map(withCoresItNeeds)
   .map((job) => (job.name === 'e2e-conda-receivers' ? { ...job, after: [ntfy.name] } : afterDownloads(job)))
   .map((job) => (job.name === 'e2e-other-programs.long' ? { ...job, after: [otherVersions.name] } : job))
+  .map((job) => (job.name === 'e2e-conda-protect.long' ? { ...job, after: [wordpress.name, condaPrograms.name] } : job))
   .map(needsRoot)
 
 /** `shoal add` against sshd and sudo, which need a real root. */
@@ -359,6 +367,7 @@ export const allJobs: readonly Job[] = [
   condaPrograms,
   ntfy,
   otherVersions,
+  wordpress,
   prometheusImage,
 ]
 

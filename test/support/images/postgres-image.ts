@@ -17,15 +17,19 @@ import { buildImage, busyboxRecipe, type ImageRecipe } from '../../../node/cli/m
 
 const cache = join(import.meta.dirname, '../../../.cache/postgres-image')
 
+/** All packages that apt would install for these on an empty machine. */
+export function withDependencies(...wanted: readonly string[]): readonly string[] {
+  const onEmptyMachine = ['-o', 'Dir::State::status=/dev/null', '--simulate', '--no-install-recommends']
+  const planned = execFileSync('apt-get', [...onEmptyMachine, 'install', ...wanted], { encoding: 'utf8' })
+  return [...planned.matchAll(/^Inst (\S+)/gm)].map(([, name = '']) => name)
+}
+
 /**
  * The server, its client and their libraries, but not those of the query compiler and of Perl, which are larger than
  * all the rest.
  */
 function askForPackages(): readonly string[] {
-  const onEmptyMachine = ['-o', 'Dir::State::status=/dev/null', '--simulate', '--no-install-recommends']
-  const planned = execFileSync('apt-get', [...onEmptyMachine, 'install', 'postgresql'], { encoding: 'utf8' })
-  const names = [...planned.matchAll(/^Inst (\S+)/gm)].map(([, name = '']) => name)
-  const needed = names.filter(
+  const needed = withDependencies('postgresql').filter(
     (name) => /^(lib|zlib|tzdata$|postgresql-(client-)?\d+$)/.test(name) && !/llvm|z3|perl|^libc-|^libdb/.test(name),
   )
   return [...needed.toSorted(), 'busybox-static']
@@ -41,7 +45,8 @@ function packages(): readonly string[] {
   return JSON.parse(readFileSync(list, 'utf8'))
 }
 
-function finish(root: string): void {
+/** Makes unpacked packages with busybox into a system that runs. */
+export function finishSystem(root: string): void {
   // Releases differ in whether libraries lie under /lib or /usr/lib, and their programs ask for both.
   for (const folder of ['lib', 'lib64']) {
     if (existsSync(join(root, folder)))
@@ -50,6 +55,10 @@ function finish(root: string): void {
     symlinkSync(`usr/${folder}`, join(root, folder))
   }
   busyboxRecipe.finish(root)
+}
+
+function finish(root: string): void {
+  finishSystem(root)
   const [version = ''] = readdirSync(join(root, 'usr/lib/postgresql'))
   rmSync(join(root, 'usr/lib/postgresql', version, 'lib/bitcode'), { recursive: true, force: true })
   symlinkSync(version, join(root, 'usr/lib/postgresql/current'))
