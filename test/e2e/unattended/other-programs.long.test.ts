@@ -17,7 +17,10 @@ import { Readers } from '../../../node/copies/reading/readers.ts'
 import { packages } from '../../../node/programs/model/catalog.ts'
 import { trialSuite } from '../../support/buckets/trial-suite.ts'
 import { CopiesBench } from '../../support/copies/bench.ts'
+import { filesSuite } from '../../support/copies/files-suite.ts'
+import { seedingSuite } from '../../support/copies/seeding-suite.ts'
 import { makeAssignment, minuteMs, testKey } from '../../support/copies/fixtures.ts'
+import { projectFolder } from '../../support/projects/folders.ts'
 
 const root = join(import.meta.dirname, '../../..')
 const machinesPath = process.env['PATH'] ?? ''
@@ -30,6 +33,14 @@ function useRestic(release: string): void {
 }
 
 for (const release of ['bullseye', 'forky']) {
+  describe(`e2e / unattended / saved files and seeding with the restic of ${release}`, function () {
+    this.timeout(400_000)
+    before(() => useRestic(release))
+    after(() => void (process.env['PATH'] = machinesPath))
+    describe('files', filesSuite)
+    describe('seeding', () => seedingSuite(() => openPlace(projectFolder({}), {})))
+  })
+
   describe(`e2e / unattended / trial restores from a folder with the restic of ${release}`, function () {
     this.timeout(400_000)
     let folder = ''
@@ -99,6 +110,18 @@ describe('e2e / unattended / other versions of restic', function () {
       match(await read(first), /is missing/)
     })
   }
+
+  it('begins to compress a repository of the oldest restic with the newest', async () => {
+    useRestic('bullseye')
+    await bench.round()
+    useRestic('forky')
+    const annotations = { [assignmentAnnotation]: storedText(makeAssignment({ mayCompress: true })) }
+    await bench.deps.client.resource(persistentVolumes).patch('v', undefined, { metadata: { annotations } })
+    bench.write('later', 'text')
+    await bench.round(minuteMs)
+    deepEqual([bench.record.failures, bench.record.repositories.map(({ format }) => format)], [[], [2]])
+    deepEqual(readdirSync(await fill(bench.newest)), ['later', 'link', 'sparse'])
+  })
 
   it('replaces a repository in format 2 once a machine cannot read it, and keeps its copies', async () => {
     useRestic('bookworm')
