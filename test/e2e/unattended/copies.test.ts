@@ -96,7 +96,7 @@ describe('e2e / unattended / copies', function () {
       60_000,
     )
     equal(trial.failure, undefined)
-    const row = /^default\/notes .* passed \S+ ago *$/m
+    const row = /^default\/notes .* passed \S+ ago +[\d.]+ [kM]B$/m
     await eventually('the trial in status', async () => row.test((await cluster.shoal('status')).stdout), 30_000)
   })
 })
