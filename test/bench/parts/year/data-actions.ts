@@ -1,16 +1,19 @@
 // The actions of `bench year` on the project's data: moves, backups, pruning and restores.
 import { execFileSync } from 'node:child_process'
-import { mkdirSync, rmSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { join, relative } from 'node:path'
 import { ifNotFound } from '../../../../node/client/errors.ts'
 import { persistentVolumeClaims, persistentVolumes } from '../../../../node/client/resource-types.ts'
+import { isSetAside } from '../../../../node/objects/volumes/set-aside.ts'
 import { required } from '../../../../protocol/base/assert.ts'
 import { Violation } from './model.ts'
 import { chosen, type Owner } from './owner.ts'
 import { deleteNamespace } from './project-actions.ts'
-import { namespace } from './project.ts'
+import { hostFolderOf, namespace } from './project.ts'
 import type { Step } from './steps.ts'
 
 const keptBackups = 2
+const testNamespace = 'shop-test'
 
 const claimOf = ({ model }: Owner): string => `${namespace}/${model.release.database}`
 
@@ -21,7 +24,20 @@ function backupPlace({ machines }: Owner): readonly string[] {
 }
 
 function backupCommand(owner: Owner): readonly string[] {
-  return ['backup', ...backupPlace(owner), '--volumes', '--every', '1d', '--keep', String(keptBackups)]
+  return [
+    'backup',
+    ...backupPlace(owner),
+    '--volumes',
+    '--host-folders',
+    '--every',
+    '1d',
+    '--keep',
+    String(keptBackups),
+  ]
+}
+
+function restoreCommand(owner: Owner, ...flags: readonly string[]): readonly string[] {
+  return ['restore', ...backupPlace(owner), '--namespace', namespace, '--yes', ...flags]
 }
 
 async function move(owner: Owner, step: Step): Promise<void> {
@@ -58,7 +74,7 @@ async function pruneBackups(owner: Owner, step: Step): Promise<void> {
 function volumesAreDeleted(owner: Owner, except?: string): Promise<void> {
   return owner.until('the volumes to be deleted', async () => {
     const { items } = await owner.machines.client.resource(persistentVolumes).list()
-    const deletable = items.filter(({ spec }) => spec?.persistentVolumeReclaimPolicy === 'Delete')
+    const deletable = items.filter((one) => one.spec?.persistentVolumeReclaimPolicy === 'Delete' && !isSetAside(one))
     return deletable.every(({ spec }) => spec?.claimRef?.name === except)
   })
 }
@@ -82,12 +98,62 @@ async function restore(owner: Owner, step: Step): Promise<void> {
   await deleteNamespace(owner)
   await volumesAreDeleted(owner)
   await machines.shoal('volume', 'purge', '--all', '--yes')
+  if (model.storage === 'folder') {
+    const folder = relative('/var/lib', hostFolderOf(backup.database))
+    rmSync(join(machines.disks.path(owner.databaseNode), folder), { recursive: true })
+    execFileSync('sync', ['--file-system', machines.disks.path(owner.databaseNode)])
+  }
   model.returnTo(backup)
+  await owner.insist(step, restoreCommand(owner))
+  await expectRestored(owner)
+}
+
+async function expectRestored(owner: Owner): Promise<void> {
+  const { model } = owner
   model.forgetOtherDatabases()
   model.revisions.clear()
-  await owner.insist(step, ['restore', ...backupPlace(owner), '--namespace', namespace, '--yes'])
   // A later backup that was marked as failed may have newer objects.
-  await owner.expectRelease(...model.releases.filter(({ database }) => database === backup.database))
+  await owner.expectRelease(...model.releases.filter(({ database }) => database === model.backup?.database))
+}
+
+/** The running project returns to its backup: it has the backup's rows, and not the row written just before. */
+async function restoreEarlier(owner: Owner, step: Step): Promise<void> {
+  const { model, observer } = owner
+  const lastRow = Math.max(...required(await observer.visit(), 'a page').rows)
+  await observer.withoutVisits(async () => {
+    await owner.insist(step, restoreCommand(owner, '--replace-data'))
+    model.returnTo(required(model.backup, 'a backup'))
+  })
+  await expectRestored(owner)
+  const { rows } = required(await observer.visit(), 'a page')
+  if (rows.includes(lastRow)) throw new Violation('the restore has left the present data in place')
+}
+
+/** The second project has the backup's rows. Deleting them there must not touch production. */
+async function restoreBeside(owner: Owner, step: Step): Promise<void> {
+  const { machines, model } = owner
+  const command = restoreCommand(owner, '--as', testNamespace)
+  if (!(await owner.attempt(step, command))) {
+    await deleteNamespace(owner, testNamespace)
+    await machines.shoal(...command)
+  }
+  const query = (sql: string) =>
+    machines.cluster.kubectl.ok(['exec', '-n', testNamespace, 'deployment/web', '--', 'psql', '-qAtc', sql])
+  await owner.until('the second database to answer', () => query('select 1').then(() => true))
+  const rows = (await query('delete from visits returning id')).split('\n').map(Number)
+  const lost = required(model.backup, 'a backup').rows.difference(new Set(rows))
+  if (lost.size > 0) throw new Violation(`the second project lacks ${lost.size} rows of the backup`)
+  await owner.settle()
+  await deleteNamespace(owner, testNamespace)
+}
+
+async function extractFile(owner: Owner): Promise<void> {
+  const { machines, model } = owner
+  const root = model.storage === 'folder' ? hostFolderOf(model.release.database) : claimOf(owner)
+  const folder = mkdtempSync(machines.path('extracted-'))
+  await machines.shoal('backups', 'extract', ...backupPlace(owner), `${root}/pg/pg_hba.conf`, folder)
+  const text = readFileSync(join(folder, 'pg_hba.conf'), 'utf8')
+  if (!text.endsWith('host all all all trust\n')) throw new Violation('the extracted file differs from the original')
 }
 
 async function whileStopped({ machines, model }: Owner, work: () => Promise<void>): Promise<void> {
@@ -127,6 +193,9 @@ export const dataActions = {
   'prune-backups': pruneBackups,
   'prune-volumes': pruneVolumes,
   restore,
+  'restore-earlier': restoreEarlier,
+  'restore-beside': restoreBeside,
+  'extract-file': extractFile,
   'restore-archive': restoreArchive,
   'restore-broken-pipe': restoreFromBrokenPipe,
 }

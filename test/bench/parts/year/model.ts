@@ -26,6 +26,7 @@ export interface Page extends Pick<Release, 'version' | 'setting' | 'database'> 
 /** What a restore must bring back. */
 export interface Backup {
   readonly database: string
+  readonly storage: Storage | undefined
   readonly rows: ReadonlySet<number>
 }
 
@@ -82,7 +83,7 @@ export class Model {
   /** The rows that the database in use has acknowledged so far. */
   snapshot(): Backup {
     const { database } = this.release
-    return { database, rows: new Set(this.#rows.get(database)) }
+    return { database, storage: this.storage, rows: new Set(this.#rows.get(database)) }
   }
 
   /** The owner agrees to lose the rows that are newer than the backup. */

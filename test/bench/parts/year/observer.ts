@@ -56,6 +56,13 @@ export class Observer {
     return page
   }
 
+  /** Holds visits back during a step that may lose their rows. The scan goes on. */
+  withoutVisits(work: () => Promise<void>): Promise<void> {
+    const done = this.#visits.then(work)
+    this.#visits = Promise.allSettled([done])
+    return done
+  }
+
   /** Resolves when the last visit has ended. */
   async stop(): Promise<void> {
     this.#isStopped = true

@@ -1,4 +1,5 @@
 // The actions of `bench year` that change the project: deployments, rollbacks and undo.
+import { ifNotFound } from '../../../../node/client/errors.ts'
 import { namespaces, secrets } from '../../../../node/client/resource-types.ts'
 import { required } from '../../../../protocol/base/assert.ts'
 import type { Model, Release, Storage } from './model.ts'
@@ -76,13 +77,13 @@ async function undoDeployment(owner: Owner, step: Step): Promise<void> {
   model.release = before
 }
 
-/** Deletes the project's namespace, and waits until it is gone. */
-export async function deleteNamespace(owner: Owner): Promise<void> {
+/** Deletes a namespace, and waits until it is gone. */
+export async function deleteNamespace(owner: Owner, name = namespace): Promise<void> {
   const resource = owner.machines.client.resource(namespaces)
-  await resource.delete(namespace)
+  await resource.delete(name).catch(ifNotFound(undefined))
   await owner.until('the namespace to be deleted', async () => {
     const { items } = await resource.list()
-    return items.every(({ metadata }) => metadata.name !== namespace)
+    return items.every(({ metadata }) => metadata.name !== name)
   })
 }
 

@@ -7,6 +7,9 @@ import type { Release, Storage } from './model.ts'
 /** Of the project. */
 export const namespace = 'shop'
 
+/** Where a database that is not in a volume has its files. */
+export const hostFolderOf = (database: string): string => `/var/lib/shop/${database}`
+
 const dataFolder = '/var/lib/postgresql/data'
 
 /** A new database records its name. It is created under another path, so that a power cut leaves all or nothing. */
@@ -37,7 +40,7 @@ fi
 
 function mountOf(name: string, storage: Storage): object {
   if (storage === 'volume') return { type: 'volume', source: name, target: dataFolder }
-  const folder = { type: 'bind', source: `/var/lib/shop/${name}`, target: dataFolder, bind: { create_host_path: true } }
+  const folder = { type: 'bind', source: hostFolderOf(name), target: dataFolder, bind: { create_host_path: true } }
   return storage === 'folder' ? folder : { ...folder, 'x-shoal': { volume: name } }
 }
 

@@ -19,7 +19,8 @@ const faultProbability = 0.25
 const maxDelayMs = 8_000
 
 const hasVolume = (model: Model): boolean => model.storage !== 'folder'
-const hasBackup = (model: Model): boolean => model.backup?.database === model.release.database
+const hasBackup = (model: Model): boolean =>
+  model.backup?.database === model.release.database && model.backup.storage === model.storage
 const hasOtherNode = (model: Model): boolean => model.nodes.length > 1
 const canMove = (model: Model): boolean => hasOtherNode(model) && model.release.pinnedTo === undefined
 
@@ -36,10 +37,13 @@ const kinds = {
   'undo-deploy': { weight: 3, faults: interruptions },
   'undo-deletion': { weight: 2, faults: interruptions },
   move: { weight: 7, faults: allFaults, isPossible: canMove },
-  backup: { weight: 6, faults: allFaults, isPossible: hasVolume },
+  backup: { weight: 8, faults: allFaults },
   'prune-backups': { weight: 3, faults: [], isPossible: hasBackup },
   'prune-volumes': { weight: 4, faults: interruptions, isPossible: (model) => model.storages.size > 1 },
   restore: { weight: 4, faults: interruptions, isPossible: hasBackup },
+  'restore-earlier': { weight: 5, faults: interruptions, isPossible: hasBackup },
+  'restore-beside': { weight: 4, faults: interruptions, isPossible: hasBackup },
+  'extract-file': { weight: 3, faults: [], isPossible: hasBackup },
   'restore-archive': { weight: 2, faults: interruptions, isPossible: hasVolume },
   'restore-broken-pipe': { weight: 2, faults: [], isPossible: hasVolume },
   'add-node': { weight: 3, faults: interruptions, isPossible: (model) => model.nodes.length < maxNodes },
