@@ -30,7 +30,7 @@ import type { Selection } from '../volumes/selection.ts'
 import { captureGroups, claimSource, type Source } from '../volumes/sources.ts'
 import { volumesLookMs } from './limits.ts'
 import { nodeNamed, volumesNamed } from './objects.ts'
-import { lastingSubjects } from './transient.ts'
+import { holdKey, lastingSubjects } from './transient.ts'
 
 export interface SavingParts {
   readonly store: StateReader
@@ -108,6 +108,8 @@ interface Outcome extends Source {
   readonly standing: Standing
 }
 
+const unfinishedRestore = 'a restore of its project is unfinished: repeat `shoal restore --replace-data`'
+
 class Asking {
   readonly #parts: SavingParts
   readonly #order: VolumesOrder
@@ -128,7 +130,8 @@ class Asking {
     for (;;) {
       const sources = sourcesNow()
       const unasked = sources.filter(({ volume }) => !this.#earlier.has(volume.metadata.name) && !isToBeFilled(volume))
-      for (const group of captureGroups(unasked)) await this.#ask(group)
+      const settled = unasked.filter((source) => !this.#isSwitched(source))
+      for (const group of captureGroups(settled)) await this.#ask(group)
       const outcomes = sources.map((source) => this.#look(source))
       const awaited = outcomes.filter((outcome) => this.#isAwaited(outcome))
       if (awaited.length === 0 || clock.bootMs() >= deadlineMs) return outcomes
@@ -152,7 +155,14 @@ class Asking {
     }
   }
 
+  /** While `restore --replace-data` switches a project, some of its data is old and some is new. */
+  #isSwitched({ titles }: Source): boolean {
+    const namespaces = titles.map((title) => title.slice(0, title.indexOf('/')))
+    return namespaces.some((namespace) => this.#parts.store.get(holdKey(namespace)) !== undefined)
+  }
+
   #look(source: Source): Outcome {
+    if (this.#isSwitched(source)) return { ...source, standing: { kind: 'held up', reason: unfinishedRestore } }
     const { volume } = source
     const latest = this.#requestOn(volume)
     // Another backup to this place may have asked since; its copy is later still, and says what it leaves out.

@@ -77,6 +77,12 @@ describe('backup / state / saving volumes', () => {
     repositories: [makeRepository(bucketHolder, [earlier, makeSnapshot(2, undefined, { tags })])],
   })
 
+  it('takes no copy of a project whose data a restore is switching', async () => {
+    await site.store({ '/registry/core/resourcequotas/default/shoal-restore-in-progress': {} })
+    deepEqual(await save(copied), [undefined, 'a restore of its project is unfinished', patienceLooks])
+    deepEqual(site.api.writes, [])
+  })
+
   describe('with a selection', () => {
     const orderWith = (exclude: string) => ({
       by: 'backup',
