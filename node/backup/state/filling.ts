@@ -25,7 +25,7 @@ export async function fillingVolumes({
   return waiting.map(({ claim, volume }) => {
     const peer = homeOf(volume)
     const home = peer === undefined ? undefined : nodeNamed(store, peer)
-    if (home !== undefined && isUnreachable(home)) return { claim, peer, failure: 'Its peer is gone' }
+    if (home !== undefined && isUnreachable(home)) return { claim, peer, failure: 'Its node is gone' }
     // A folder keeps its volume, whose events may be of an earlier restore.
     if (hostFolderOf(volume) !== undefined) {
       const said = fillingOf(volume)

@@ -184,7 +184,7 @@ class Asking {
   }
 }
 
-const elsewhere = 'its copy is not where this peer looks: a folder must be the same share on all full peers'
+const elsewhere = 'its copy is not where this node looks: a folder must be the same share on all full peers'
 
 /**
  * A backup that lacks a volume takes over its last copy: otherwise a machine that is gone for long would see that one

@@ -61,7 +61,7 @@ export function standingOf(
   const [copy] = request === undefined ? [] : answersTo(volume, request)
   if (copy !== undefined) return { kind: 'saved', copy }
   if (home === undefined || isUnreachable(home))
-    return { kind: 'held up', reason: `its peer ${homeOf(volume)} is gone` }
+    return { kind: 'held up', reason: `its node ${homeOf(volume)} is gone` }
   const failure = request === undefined ? undefined : failureOf(volume, request)
   if (failure === undefined) return { kind: 'under way' }
   const hasChoice = failure.lacksInstant === true && !failure.reason.includes(outputMarks.hook)

@@ -145,7 +145,7 @@ async function schedule(context: CliContext, flags: BackupFlags, target: string,
   }
   await askDaemon(context, flags, controlRoutes.scheduleBackups.request({ body: { fields } }))
   context.out(
-    `The peers save ${withVolumes ? 'objects and volumes' : 'all objects'} to ${to} every ${every}, and keep the last ${keep}. The first one is made now.`,
+    `The nodes save ${withVolumes ? 'objects and volumes' : 'all objects'} to ${to} every ${every}, and keep the last ${keep}. The first one is made now.`,
   )
   if (place['AWS_SESSION_TOKEN'] !== undefined)
     context.err(

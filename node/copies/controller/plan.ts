@@ -51,7 +51,7 @@ function classSettings(storageClass: StorageClass): WrittenSettings {
 
 function lackOf({ peers, toBucket }: CopySettings, found: number, hasBucket: boolean): string | undefined {
   const ofPeers =
-    found === 0 ? 'no other peer can hold a copy' : `only ${found} of ${peers} copies: no further peer can hold one`
+    found === 0 ? 'no other node can hold a copy' : `only ${found} of ${peers} copies: no further node can hold one`
   const isAlone = found === 0 && !toBucket
   const lacks = [
     ...(found < peers ? [ofPeers] : []),

@@ -77,7 +77,7 @@ const rules: ReadonlyMap<string, { readonly accepts: (text: string) => boolean; 
     copiesSetting,
     {
       accepts: (text: string) => countIn(text) !== undefined,
-      expected: `a number of other peers from 0 to ${mostPeers}`,
+      expected: `a number of other nodes from 0 to ${mostPeers}`,
     },
   ],
   [

@@ -131,7 +131,7 @@ describe('e2e / backups with volumes over time', function () {
     for (let turn = 0; turn < 2; turn++) {
       const { status, stderr } = await backUp()
       equal(status, 1)
-      match(stderr, /lacks the data of shop\/orders \(its peer peer-2 is gone; it has the copy of /)
+      match(stderr, /lacks the data of shop\/orders \(its node peer-2 is gone; it has the copy of /)
     }
     match((await cluster.shoal('status')).stdout, /FAILED at .* lacks the data of shop\/orders/)
   })
@@ -157,7 +157,7 @@ describe('e2e / backups with volumes over time', function () {
     await up('--peers', '1')
     match(
       printed(await shoal('restore', address, '--yes')),
-      /shop\/orders gets its data as of .*; the backup has nothing newer: its peer peer-2 is gone/,
+      /shop\/orders gets its data as of .*; the backup has nothing newer: its node peer-2 is gone/,
     )
     deepEqual([await read('orders'), await read('photos')], ['five empty', 'late empty'])
   })

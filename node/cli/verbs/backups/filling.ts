@@ -50,6 +50,6 @@ export async function awaitData(
     if (awaited.size > 0) await sleep(lookMs)
   }
   if (isComplete || !needsCommand) return isComplete
-  context.out('The peers can read the backup only while this command runs. Run it again for the remaining volumes.')
+  context.out('The nodes can read the backup only while this command runs. Run it again for the remaining volumes.')
   return false
 }

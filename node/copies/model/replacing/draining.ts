@@ -39,5 +39,5 @@ export function planDraining(node: Node, claims: readonly BoundClaim[], nowMs: n
   const late = here.find((one) => unasked.includes(one) || one.volume.metadata.annotations?.[replacedBy] === undefined)
   if (late === undefined) return { kind: 'evict', warnings: [] }
   const how = unasked.includes(late) ? `claim ${late.claim.metadata.name}` : said(late)
-  return { kind: 'wait', unasked, message: `The Pod runs on while its volumes move to another peer (${how})` }
+  return { kind: 'wait', unasked, message: `The Pod runs on while its volumes move to another node (${how})` }
 }

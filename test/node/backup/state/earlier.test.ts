@@ -21,7 +21,7 @@ const cluster = 'c'
 const passphrase = 'four words that nobody says'
 const key = '0123456789abcdef'
 const claim = 'default/data'
-const lacking = { claim, lack: 'its peer is gone' }
+const lacking = { claim, lack: 'its node is gone' }
 const copyOf = (round: number, keyId = key) => ({ ...makeSnapshot(round), repository: `${keyId}-1-0` })
 const other = { claim: 'default/other', copy: copyOf(9) }
 const nameOf = (day: number): string => backupName(cluster, day * 86_400_000)

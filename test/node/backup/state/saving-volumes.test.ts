@@ -147,7 +147,7 @@ describe('backup / state / saving volumes', () => {
     })
 
     it('does not trust a copy that is not in the place', async () => {
-      deepEqual(await save(copied, answered), [1, 'its copy is not where this peer looks', 1])
+      deepEqual(await save(copied, answered), [1, 'its copy is not where this node looks', 1])
     })
 
     it('says that it has only the earlier copy if the new one takes too long', async () => {
@@ -188,7 +188,7 @@ describe('backup / state / saving volumes', () => {
   for (const nodes of [[], [makeNode('a', { gone: true })]]) {
     it(`lacks a volume whose peer is ${nodes.length === 0 ? 'removed' : 'unreachable'}`, async () => {
       await site.add('nodes', ...nodes)
-      deepEqual(await save(copied), [undefined, 'its peer a is gone', patienceLooks])
+      deepEqual(await save(copied), [undefined, 'its node a is gone', patienceLooks])
     })
   }
 

@@ -217,8 +217,8 @@ describe('backup / state / volumes', () => {
   it('says which volumes it has and which it lacks, and holds the last copy of one whose machine is gone', async () => {
     deepEqual(saved.head.volumes, { saved: 2, lacking: 2 })
     deepEqual(lacksOf(saved.volumes ?? []), [
-      `shop/logs (its peer gone is gone; it has the copy of ${at})`,
-      'shop/mail (its copy is not where this peer looks: a folder must be the same share on all full peers; there is no earlier copy)',
+      `shop/logs (its node gone is gone; it has the copy of ${at})`,
+      'shop/mail (its copy is not where this node looks: a folder must be the same share on all full peers; there is no earlier copy)',
     ])
     deepEqual(
       (await marksAt(place)).map(({ backup, snapshot }) => [backup, snapshot]),
@@ -247,7 +247,7 @@ describe('backup / state / volumes', () => {
     const report = await fresh.restore(saved, { namespace: 'shop', withoutVolumes: true, wantsNewest: true })
     const { store, client } = fresh.parts
     deepEqual(report.volumes, [
-      { claim: 'shop/logs', at, lack: 'its peer gone is gone' },
+      { claim: 'shop/logs', at, lack: 'its node gone is gone' },
       { claim: 'shop/orders', at, lack: undefined },
       { claim: 'shop/photos', at: later, lack: undefined },
     ])

@@ -64,7 +64,7 @@ describe('cli / verbs / backup and restore', () => {
           objects: 1,
           newest: about.newest,
           volumes,
-          lacks: ['shop/logs (its peer beta is gone)'],
+          lacks: ['shop/logs (its node beta is gone)'],
         }
       },
       'GET /restore/volumes': async () => [{ claim: 'shop/logs', peer: 'alpha', failure: 'The disk is full' }],
@@ -215,7 +215,7 @@ describe('cli / verbs / backup and restore', () => {
         1,
         [
           `  with the data of shop/orders as of ${about.made} (5 kB)`,
-          '  WITHOUT the data of shop/logs (its peer beta is gone)',
+          '  WITHOUT the data of shop/logs (its node beta is gone)',
           'The backup is incomplete: it lacks 1 of 2 volumes.',
         ],
       ],
@@ -229,12 +229,12 @@ describe('cli / verbs / backup and restore', () => {
     answer = report({
       volumes: [
         { claim: 'shop/orders', at: about.made },
-        { claim: 'shop/logs', at: about.newest, lack: 'its peer beta is gone' },
+        { claim: 'shop/logs', at: about.newest, lack: 'its node beta is gone' },
       ],
     })
     match(
       (await command.ask('restore', path('home.backup'), '--dry-run')).out.join('\n'),
-      /shop\/orders would get its data as of .*\nshop\/logs would .* nothing newer: its peer beta is gone/,
+      /shop\/orders would get its data as of .*\nshop\/logs would .* nothing newer: its node beta is gone/,
     )
     const { status, out } = await command.ask('restore', path('home.backup'))
     match(out.join('\n'), /does not repeat a completed migration.*shoal run/)

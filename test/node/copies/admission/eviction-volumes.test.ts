@@ -52,7 +52,7 @@ describe('copies / admission / eviction of Pods with volumes', () => {
     for (const _ of ['first', 'again'])
       await rejects(evict('moves'), {
         code: 429,
-        message: /The Pod runs on while its volumes move to another peer \(claim moves/,
+        message: /The Pod runs on while its volumes move to another node \(claim moves/,
       })
     deepEqual(await request('moves'), { volume: 'moves', source: 'current', peer: undefined, because: 'drain' })
     await client

@@ -155,12 +155,12 @@ describe('copies / controller', () => {
     await annotateClaim({ 'shoal.dev/copies': '2' })
     for (const name of ['b', 'c']) api.remove(`/api/v1/nodes/${name}`)
     await settle()
-    match(assignment().lack ?? '', /^no other peer can hold a copy; add a machine, or .*copy-to-bucket/)
+    match(assignment().lack ?? '', /^no other node can hold a copy; add a machine, or .*copy-to-bucket/)
     await annotateClaim({ 'shoal.dev/copy-to-bucket': 'true' })
     match(assignment().lack ?? '', /makes no backups on a schedule/)
     api.put(secretsPath, { metadata: { name: 'shoal-backup' } })
     await settle()
-    deepEqual([assignment().holders, assignment().lack], [[bucketHolder], 'no other peer can hold a copy'])
+    deepEqual([assignment().holders, assignment().lack], [[bucketHolder], 'no other node can hold a copy'])
   })
 
   it('does not go back and forth between holders that are full', async () => {

@@ -47,7 +47,7 @@ describe('deploy / convert / storage', () => {
 
   it('refuses wrong values of copies with their line', () => {
     const wrong = [
-      ['copies: true', /copies.*must be a number of other peers from 0 to 5, not "true"/],
+      ['copies: true', /copies.*must be a number of other nodes from 0 to 5, not "true"/],
       ['copies: 6', /from 0 to 5/],
       ['copies: [2]', /single value/],
       ['copy_every: 5', /copy_every.*must be a time from 10s to 30d/],
