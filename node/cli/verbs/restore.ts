@@ -77,7 +77,7 @@ export function describeRestore(report: RestoreReport, isTrial: boolean): readon
   const would = isTrial || asks
   const summary =
     counts.made + counts.changed === 0
-      ? `Nothing is missing or was changed: ${plural(counts.kept)} ${would ? 'stay' : 'stayed'} as they are`
+      ? `${volumes.length === 0 ? 'Nothing' : 'No object'} is missing or was changed: ${plural(counts.kept)} ${would ? 'stay' : 'stayed'} as they are`
       : `${plural(counts.made)} ${would ? 'would come back' : 'came back'}, ${counts.changed} ${would ? 'would be' : 'were'} set back to what they were, ${counts.kept} ${would ? 'stay' : 'stayed'} as they are`
   return [
     `Backup of ${made}${isOther ? ', made by another cluster' : ''}`,

@@ -135,7 +135,7 @@ const candidatesOf = ({ backup, namespace }: SavedProject): readonly Candidate[]
 
 function asideNote({ title, volume }: Staged, { backup }: SavedProject): string {
   const path = folderIn(title)?.path
-  if (path !== undefined) return `${title}: its present contents are set aside in ${path}.shoal-before-TIME`
+  if (path !== undefined) return `${title}: its present contents are set aside in ${path}.shoal-before-*`
   const { exclude = [] } = backup.volumes.find(({ claim }) => claim === title) ?? {}
   const excluded = exclude.length === 0 ? '' : `, with the files that the backup leaves out (${exclude.join(', ')})`
   return `${title}: its present data is set aside as the volume ${volume.metadata.annotations?.[replaces]}${excluded}`

@@ -64,6 +64,13 @@ describe('backup / file', () => {
     deepEqual((await read(await write([]))).entries, [])
   })
 
+  it('reads format 3 as it was first written', async () => {
+    const file = readFileSync(join(import.meta.dirname, 'format-3.backup'))
+    equal(file.toString('latin1').startsWith('shoal-backup 3\n'), true)
+    const { entries } = await read(file, passphrase)
+    deepEqual(shownOf(entries), [[object('a').key, 3, { metadata: { name: 'a' } }, undefined]])
+  })
+
   it('a sealed file shows nothing but its head without the passphrase', async () => {
     const file = await write([object('hidden')], { passphrase, keys })
     equal(file.includes('hidden'), false)

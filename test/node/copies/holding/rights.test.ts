@@ -54,6 +54,11 @@ describe('copies / holding / rights', () => {
     desk = deskOf('b')
   })
 
+  it('tells only full peers about host folders', async () => {
+    const ask = (machine?: string) => status('POST', 'host-folder', { machine }, '{"path":"/none/data"}')
+    deepEqual([await ask('b'), await ask('guest'), await ask()], [200, 403, 403])
+  })
+
   it('seeds only a repository that the guest may write', async () => {
     for (const method of ['GET', 'POST']) equal(await status(method, `${source}/seed`), 403)
     equal(await status('POST', `${own}/seed`), 200)
