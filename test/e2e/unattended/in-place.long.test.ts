@@ -52,8 +52,7 @@ describe('e2e / unattended / copies that are read in place', function () {
     }).run()
     copy = answersTo(bench.volume, request)[0]
   }
-  const restored = (): Promise<string> =>
-    bench.restore(required(copy, JSON.stringify(bench.record.failures)))
+  const restored = (): Promise<string> => bench.restore(required(copy, JSON.stringify(bench.record.failures)))
 
   it('saves a host folder without what is excluded, and stages none of that', async () => {
     bench.shell(

@@ -107,7 +107,7 @@ describe('upgrade / batches', function () {
       namesOf(fleet, ({ runs }) => runs !== 'new'),
       ['m0000', 'm0001', 'm0002'],
     )
-    match(fleet.leader.status()?.waitsFor ?? '', /no majority without m0002/)
+    match(fleet.leader.status()?.waitsFor ?? '', /no quorum without m0002/)
   })
 
   it('all reboot once, several at a time, though the record of turns is too long for followers', async () => {

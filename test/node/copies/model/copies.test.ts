@@ -17,6 +17,12 @@ import {
 const assignment = makeAssignment({ holders: ['b', 'c'] })
 
 describe('copies / model', () => {
+  it('does not recover a volume from a backup that leaves files out', () => {
+    const snapshots = [makeSnapshot(1), makeSnapshot(2, undefined, { isPartial: true })]
+    const volume = copiedVolume({ assignment, record: { repositories: [makeRepository('b', snapshots)] } })
+    equal(newestCopy(volume)?.round, 1)
+  })
+
   it('reads what version 1 has stored', () => {
     const volume = copiedVolume({
       annotations: {

@@ -121,7 +121,7 @@ describe('kubelet / unique / guard', () => {
   it('what another peer ran under this name waits until that one has no lease', async () => {
     await create('db-0', { [claimAnnotation]: 'before 2026-01-01T00:00:00Z' })
     await waits('db-0')
-    match((await bench.pod('db-0'))?.status?.containerStatuses?.[0]?.state?.waiting?.message ?? '', /peer before/)
+    match((await bench.pod('db-0'))?.status?.containerStatuses?.[0]?.state?.waiting?.message ?? '', /node before/)
     bench.takeover.over.add('before')
     await bench.until('it runs', 'db-0', (pod) => pod?.status?.phase === 'Running', 300)
   })
