@@ -24,7 +24,19 @@ const ofThisMachine = [
   'daemon',
   'logs',
 ]
-const withoutCluster = ['add', 'bundle', 'sim', 'bench', 'completion', 'oidc token', 'oidc logout']
+const withoutCluster = [
+  'add',
+  'bundle',
+  'backups list',
+  'backups files',
+  'backups extract',
+  'backups restic-env',
+  'sim',
+  'bench',
+  'completion',
+  'oidc token',
+  'oidc logout',
+]
 
 /** Those that use routes of the control socket. FILE stands for a file that exists. */
 const reading = [
@@ -41,11 +53,14 @@ const reading = [
   'volume list',
   'volume deleted',
   'volume copies a/b',
+  'volume files a/b',
+  'volume extract a/b c',
   'volume backup a/b FILE',
 ]
 const changing = [
   'undo',
   'restore FILE --passphrase-file FILE',
+  'promote --yes',
   'backup --every never',
   'upgrade FILE',
   'image load FILE',
