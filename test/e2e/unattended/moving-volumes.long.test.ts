@@ -99,6 +99,8 @@ describe('e2e / unattended / volumes that move and come back', function () {
     equal(await inPod(await movedFrom('large', before), 'md5sum /data/file'), sum)
     await cluster.kubectl.ok(['delete', 'deployment/large', 'pvc/large'])
     await cluster.inside('peer-1', 'umount', '--lazy', volumes)
+    // The disk is gone for good. Otherwise the node would wait for it, and take no volume.
+    await cluster.inside('peer-1', 'rm', '-rf', `${volumes}-seen/mounts`)
   })
 
   it('a drain moves the volume that has copies, and leaves the other; with the annotation for reboots it moves nothing', async () => {
