@@ -91,6 +91,14 @@ export const notOurs = defineError<{ folder: string; entry: string }>({
   exitStatus: 2,
 })
 
+/** Removing the folder would empty that file system. */
+export const mountInHome = defineError<{ mount: string }>({
+  code: 'SHOAL_MOUNT_IN_HOME',
+  message: ({ mount }) => `a file system is mounted at ${mount}; the cluster is stopped, but nothing was removed`,
+  remedy: 'Unmount it, and run the command again.',
+  exitStatus: 1,
+})
+
 export const daemonUnreachable = defineError<{ socket: string; reason: string }>({
   code: 'SHOAL_DAEMON_UNREACHABLE',
   message: ({ socket, reason }) => `cannot connect to the daemon at ${socket}: ${reason}`,

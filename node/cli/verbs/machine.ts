@@ -1,13 +1,14 @@
 // The verbs of a cluster on one machine: up, down, a shell on its machines, and faults.
-import { existsSync, readdirSync, rmSync } from 'node:fs'
+import { existsSync, readdirSync, realpathSync, rmSync } from 'node:fs'
 import { flushCompileCache } from 'node:module'
 import { dirname, join, resolve } from 'node:path'
 import { overlays } from '../../base/cluster-network.ts'
+import { mountPoints } from '../../platform/files/mount-points.ts'
 import { asMappedRoot } from '../../platform/kernel/user-namespace.ts'
 import { linkedProgram } from '../../platform/linked-program.ts'
 import { runCommand } from '../../platform/processes.ts'
 import { lineProgress } from '../progress.ts'
-import { badArgument, notOurs, notUp } from '../errors.ts'
+import { badArgument, mountInHome, notOurs, notUp } from '../errors.ts'
 import { linkProgram } from '../installing/linking.ts'
 import { LocalCluster } from '../local-cluster.ts'
 import { enterMachine } from '../machines/enter.ts'
@@ -157,6 +158,10 @@ export async function down(context: CliContext, purges: boolean): Promise<number
 
 /** An ordinary user's files belong to mapped ids: they are removed from inside a user namespace of the same map. */
 async function purge(context: CliContext): Promise<void> {
+  if (!existsSync(context.home)) return
+  const inHome = `${realpathSync(context.home)}/`
+  const mount = (await mountPoints()).find((path) => `${path}/`.startsWith(inHome))
+  if (mount !== undefined) throw mountInHome.make({ mount })
   if (process.getuid?.() !== 0) await runCommand('unshare', [...await asMappedRoot(), 'rm', '-rf', context.home])
   rmSync(context.home, { recursive: true, force: true })
 }

@@ -1,6 +1,7 @@
 // The verbs of a cluster on one machine where nothing runs: what they refuse and what they answer. What they do to a running
 // one is held by the clusters of test/e2e.
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
 import { existsSync, mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { TestCommand } from '../../../support/cli/command.ts'
@@ -38,6 +39,21 @@ describe('cli / verbs / machine', () => {
     equal(status, 2)
     match(err.join('\n'), /it contains photos.*nothing was removed.*SHOAL_NOT_A_HOME/s)
     equal(existsSync(join(command.context.home, 'photos')), true)
+  })
+
+  it('down --purge does not empty a disk that is mounted in the folder', async () => {
+    const disk = join(command.context.home, 'm1', 'my disk')
+    mkdirSync(disk, { recursive: true })
+    execFileSync('mount', ['-t', 'tmpfs', 'disk', disk])
+    try {
+      mkdirSync(join(disk, 'photos'))
+      const { status, err } = await command.run('down', '--purge')
+      equal(status, 1)
+      match(err.join('\n'), /mounted at .*my disk.*SHOAL_MOUNT_IN_HOME/s)
+      ok(existsSync(join(disk, 'photos')))
+    } finally {
+      execFileSync('umount', [disk])
+    }
   })
 
   it('down --purge removes what an up that was killed early left', async () => {
