@@ -178,7 +178,9 @@ for (const { type, isPlain } of setups) {
       equal(statSync(snapshot).dev === statSync(disk.folder).dev, isPlain)
       await bench.instants.forget('v')
       for (const folder of [snapshot, volume]) await removeUnmounted(folder)
-      deepEqual(readdirSync(bench.volumesDirectory, { recursive: true }).length, 4)
+      const left = readdirSync(bench.volumesDirectory, { recursive: true })
+      const shared = ['', 'changes', 'folders', 'notes', 'sources', 'stamps'].map((name) => join('.instants', name))
+      deepEqual(left.toSorted(), shared)
       deepEqual(bench.events, [])
     })
 
