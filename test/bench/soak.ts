@@ -10,7 +10,7 @@ import { activities } from './parts/soak/activities.ts'
 import { activityFigures, growthFigures, type Sample } from './parts/soak/growth.ts'
 import { serverPids, takeReadings, writeHeapSnapshots } from './parts/soak/readings.ts'
 import { rest } from './parts/soak/rest.ts'
-import { canSoak, openSoak, preloadHeapProbe, soakNeeds, type Soak } from './parts/soak/setup.ts'
+import { backupSchedule, canSoak, openSoak, preloadHeapProbe, soakNeeds, type Soak } from './parts/soak/setup.ts'
 import { say, visits, work } from './parts/soak/work.ts'
 
 const fullMinutes = 60
@@ -74,6 +74,7 @@ async function main(): Promise<number> {
   await using cleanUp = new AsyncDisposableStack()
   preloadHeapProbe()
   const soak = await openSoak(cleanUp)
+  await soak.backUp(...backupSchedule)
   const { cluster } = soak.site
   say(`${rounds} rounds in ${minutes} minutes on ${cluster.home}; samples go to ${output}`)
   const pids = await serverPids(cluster)

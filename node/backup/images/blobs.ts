@@ -22,9 +22,9 @@ const plainFrameBytes = 64 * 1024
 /** With the tag of AES-GCM. */
 const sealedFrameBytes = plainFrameBytes + 16
 
-/** The key of a cluster's blobs. All backups with one passphrase get the same key, and so share their files. */
-export function blobKeyOf(cluster: string, passphrase: string): Promise<Buffer> {
-  return keyOf({ salt: Buffer.from(`shoal images ${cluster}`).toString('base64'), cost: passphraseCost }, passphrase)
+/** The key of a cluster's blobs. All backups with one passphrase and cost get the same key, and so share files. */
+export function blobKeyOf(cluster: string, passphrase: string, cost = passphraseCost): Promise<Buffer> {
+  return keyOf({ salt: Buffer.from(`shoal images ${cluster}`).toString('base64'), cost }, passphrase)
 }
 
 /** A failure on either side reaches the reader of the result. */

@@ -6,6 +6,7 @@ import { failureCode } from '../../platform/failures.ts'
 import { isSmallNode } from '../../platform/memory/capacity.ts'
 import type { BackupImage, BackupImages } from '../file/images.ts'
 import { readBackup } from '../file/reader.ts'
+import { affordableCost } from '../file/sealing.ts'
 import { saveImageList } from '../places/image-lists.ts'
 import { clusterPrefix, madeMs } from '../places/names.ts'
 import type { Place } from '../places/types.ts'
@@ -63,7 +64,7 @@ export async function saveImages(images: ClusterImages, named: NamedImages, orde
   if (described.length === 0) return { list: [] }
 
   const known = isSmallNode(order.memoryBytes) ? await recordedKey(order) : undefined
-  const key = known ?? (await blobKeyOf(cluster, passphrase))
+  const key = known ?? (await blobKeyOf(cluster, passphrase, affordableCost(order.memoryBytes)))
   const blobs = new SealedBlobs(place, cluster, key)
   const wanted = new Map(described.flatMap(blobsOf).map((blob) => [blobs.fileOf(blob), blob]))
   await saveImageList(place, cluster, backup, [...wanted.keys()])

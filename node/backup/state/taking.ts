@@ -5,7 +5,7 @@ import { lowMemoryKeysLevel } from '../../../protocol/base/levels.ts'
 import type { ClusterImages, OpenImages } from '../../images/model/contents.ts'
 import type { BackupImages } from '../file/images.ts'
 import { NamedImages } from '../images/named.ts'
-import { affordableCost, checkPassphrase } from '../file/sealing.ts'
+import { checkPassphrase, lowMemoryCost } from '../file/sealing.ts'
 import type { BackupEntry, BackupHead, BackupKeys, BackupVolume } from '../file/types.ts'
 import { writeBackup } from '../file/writer.ts'
 import { type Clock, timestamp } from '../../base/clock.ts'
@@ -29,8 +29,6 @@ export interface TakingParts {
   readonly clock: Clock
   /** The images that no registry has. */
   readonly images?: OpenImages | undefined
-  /** By default, what this process may use. */
-  readonly memoryBytes?: number
 }
 
 /** By what a file is sealed, and whether the cluster's keys go with it. */
@@ -75,7 +73,8 @@ export async function takeBackup(parts: TakingParts, sealed?: Sealed): Promise<T
   }
   // Older nodes restore backups on trial too, and one without volumes stays readable by every release.
   const mayUseLessMemory = sealed?.volumes !== undefined && agreedLevel(store) >= lowMemoryKeysLevel
-  const cost = mayUseLessMemory ? affordableCost(parts.memoryBytes) : undefined
+  // Also on a large node, since a small one may have to open the file.
+  const cost = mayUseLessMemory ? lowMemoryCost : undefined
   const sealing = sealed === undefined ? undefined : { ...sealed, keys, cost }
   const images = parts.images === undefined ? undefined : await imagesOf(await parts.images(), rows, pace, sealed)
   const head = images === undefined ? about : { ...about, images: countsOf(images.list) }

@@ -116,7 +116,6 @@ export async function openSoak(cleanUp: AsyncDisposableStack): Promise<Soak> {
   await writeFile(passphrase, 'years in an hour\n')
   const source = ['--volumes', '--passphrase-file', passphrase, '--data-dir', site.cluster.dataDirectory(server)]
   const backUp: Soak['backUp'] = (...flags) => site.shoal('backup', backupFolder, ...source, ...flags)
-  await backUp(...backupSchedule)
 
   return { site, client, pebble, backupFolder, backUp }
 }

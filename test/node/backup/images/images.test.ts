@@ -10,6 +10,7 @@ import { mock } from 'node:test'
 import { type BackupImages, imageLacksOf } from '../../../../node/backup/file/images.ts'
 import { readBackup } from '../../../../node/backup/file/reader.ts'
 import { type Sealing, writeBackup } from '../../../../node/backup/file/writer.ts'
+import { blobKeyOf } from '../../../../node/backup/images/blobs.ts'
 import { NamedImages } from '../../../../node/backup/images/named.ts'
 import { restoreImages } from '../../../../node/backup/images/restoring.ts'
 import { saveImages } from '../../../../node/backup/images/saving.ts'
@@ -140,6 +141,18 @@ describe('backup / images', () => {
         equal(await usesRecorded(), false)
       })
     }
+
+    it('is derived with little memory for the first backup, and as in 0.2.0 on a larger node', async () => {
+      for (const [memoryBytes, cost] of [
+        [2 ** 30, 14],
+        [2 ** 31, 17],
+      ] as const) {
+        const order = { place, cluster, passphrase, backup: backupOf(9), memoryBytes }
+        const saved = await saveImages(new TextImages('first'), named('first'), order)
+        equal(saved.key, (await blobKeyOf(cluster, passphrase, cost)).toString('base64'))
+        deepEqual((await restore(new TextImages(), named('first'), saved)).failed, [])
+      }
+    })
 
     it('is not derived to hide a bug', async () => {
       await record(1)

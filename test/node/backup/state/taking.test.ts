@@ -51,17 +51,15 @@ describe('backup / state / taking', () => {
   const take = async (parts: TakingParts, sealed?: Sealed): Promise<Backup> =>
     readBackup(Readable.from((await takeBackup(parts, sealed)).content), sealed?.passphrase)
 
-  for (const [title, gibibytes, level, volumes, version, cost] of [
-    ['with little memory on a small node', 1, lowMemoryKeysLevel, [], 3, 14],
-    ['as 0.2.0 does on a larger node', 2, lowMemoryKeysLevel, [], 2, 17],
-    ['as 0.2.0 does during an upgrade', 1, lowMemoryKeysLevel - 1, [], 2, 17],
-    ['as 0.2.0 does without volumes', 1, lowMemoryKeysLevel, undefined, 1, 17],
+  for (const [title, level, volumes, version, cost] of [
+    ['a backup with volumes so that a small node can open it', lowMemoryKeysLevel, [], 3, 14],
+    ['as 0.2.0 does during an upgrade', lowMemoryKeysLevel - 1, [], 2, 17],
+    ['as 0.2.0 does without volumes', lowMemoryKeysLevel, undefined, 1, 17],
   ] as const) {
     it(`seals ${title}`, async () => {
       const { single, parts } = make()
       await single.commit({ conditions: [], writes: [putJson(featureLevelKey, level)] })
-      const memoryBytes = gibibytes * 2 ** 30
-      const { content } = await takeBackup({ ...parts, memoryBytes }, { passphrase, withKeys: false, volumes })
+      const { content } = await takeBackup(parts, { passphrase, withKeys: false, volumes })
       const file = await buffer(Readable.from(content))
       const { head } = await readBackup(Readable.from([file]), passphrase)
       deepEqual([file.toString().split('\n')[0], head.seal?.cost], [`shoal-backup ${version}`, cost])
