@@ -58,3 +58,6 @@ export const hostFoldersLevel = 11
 
 /** Every member opens backups whose key was derived with little memory. */
 export const lowMemoryKeysLevel = 11
+
+/** Every member refuses revoked certificates, and the tokens that were revoked with a kubeconfig. */
+export const revocationLevel = 12
