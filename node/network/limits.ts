@@ -27,7 +27,7 @@ export const selectionListedMs = { atStart: 30_000, later: 3_000 } as const
 export const namespacesWatchedApart = 8
 /** While policies name more Pods of other machines than this, changes of these gather for up to a second before the rules are made anew. */
 export const promptPolicyPods = 1_000
-/** How often the proxy looks whether its rules are still there: other programs empty the whole ruleset. */
+/** How often rules are checked without a notification of the kernel, which sends none for the legacy iptables. */
 export const rulesCheckEveryMs = 10_000
 /** Commands to forget tracked connections that may wait; more are dropped, and those connections end by their own timeout. */
 export const purgesWaiting = 10_000

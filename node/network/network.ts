@@ -18,6 +18,7 @@ import { listeningPorts, socketsAt } from '../platform/kernel/listening-ports.ts
 import { FollowedZone } from './dns/followed-zone.ts'
 import { fencedPods } from '../objects/pods/fence.ts'
 import { familyOf, podNetworkIpv6 } from '../objects/services/ip-families.ts'
+import { serviceNetworkIpv6 } from '../objects/services/service-ranges.ts'
 import type { EdgeProcess } from './edge-process.ts'
 import type { Entrances } from './entrances.ts'
 import { probeFailed } from './errors.ts'
@@ -40,6 +41,7 @@ import { PortFile } from './proxy/port-file.ts'
 import { Proxy } from './proxy/proxy.ts'
 import { RehearsalFilter } from './rehearsal-filter.ts'
 import { stopEach } from './stopping.ts'
+import { onRulesetChange } from './tables/monitor.ts'
 
 export interface NetworkDeps {
   /** Over this peer's own copy of the state. */
@@ -68,10 +70,19 @@ export interface NetworkOptions {
   /** In the daemon's data directory. */
   readonly ipamDirectory: string
   readonly clusterCidr: string
+  readonly serviceCidr?: string
   readonly dnsAddress: string
   readonly domain: string
   /** Whether load balancer addresses, Ingresses and Gateways are served here; not by a guest. */
   readonly entrances: boolean
+}
+
+/** What tells who has opened a port of this machine. */
+export interface Served {
+  readonly informers: Informers
+  readonly rulesByOwner: Proxy['rulesByOwner']
+  readonly podCidrs: readonly string[]
+  readonly hasEntrances: boolean
 }
 
 export class Network implements Startable {
@@ -156,8 +167,8 @@ export class Network implements Startable {
   }
 
   async #startServices(outside: string): Promise<void> {
-    const { clusterCidr, dnsAddress } = this.#options
-    const families = this.#overlay.podCidrs().map((podCidr) => ({ family: familyOf(podCidr), podCidr, outside, ...(familyOf(podCidr) === 'IPv4' ? { clusterCidr, dnsAddress } : { clusterCidr: podNetworkIpv6 }) }))
+    const { clusterCidr, serviceCidr, dnsAddress } = this.#options
+    const families = this.#overlay.podCidrs().map((podCidr) => ({ family: familyOf(podCidr), podCidr, outside, ...(familyOf(podCidr) === 'IPv4' ? { clusterCidr, serviceCidr, dnsAddress } : { clusterCidr: podNetworkIpv6, serviceCidr: serviceNetworkIpv6 }) }))
     const driver = new NftDriver(families, this.#deps.logger)
     this.#driver = driver
     const flows = new FlowsDriver(families.map(({ clusterCidr }) => clusterCidr), this.#deps.logger)
@@ -173,6 +184,7 @@ export class Network implements Startable {
     this.#zone = zone
     this.#proxy = new Proxy({ ...this.#deps, driver, flows, peerPorts }, this.#options.nodeName)
     for (const begun of this.#proxyWaiters.splice(0)) begun()
+    this.#endings.push(onRulesetChange(this.#deps, () => this.#checkRules()))
     await this.#proxy.start()
     await this.#policies.start()
     this.#endings.push(this.#rehearsal.follow())
@@ -197,6 +209,12 @@ export class Network implements Startable {
     await this.#entrances.start()
   }
 
+  #checkRules(): void {
+    void this.#policies.check()
+    this.#rehearsal.renew()
+    this.#proxy?.check()
+  }
+
   /** What keeps Pods from each other, as far as this machine can tell; for `shoal doctor`. It tries the ways to the Nodes that `isExamined` chooses. */
   async examine(isExamined: (node: string) => boolean = () => true): Promise<readonly ReportedFinding[]> {
     const { nodeName } = this.#options
@@ -208,6 +226,13 @@ export class Network implements Startable {
     const ways = waysFrom(nodeName, informers.of(nodes).cache.list(), slicesByService(informers)('default/kubernetes')).filter(({ node }) => isExamined(node))
     const closed = await Promise.all(ways.map(async (way) => (await isTaken(way) ? [] : [way])))
     return findings(nodeName, closed.flat(), this.#driver?.obstacles() ?? [], this.#backend.carrier)
+  }
+
+  /** For `shoal doctor`. Undefined while the rules in force are not known. */
+  served(): Served | undefined {
+    if (!this.#ready || this.#proxy === undefined) return undefined
+    const { rulesByOwner } = this.#proxy
+    return { informers: this.#deps.informers, rulesByOwner, podCidrs: this.#overlay.podCidrs(), hasEntrances: this.#options.entrances }
   }
 
   /** Starts a process that is wired as a Pod is, for `shoal doctor`. Throws SHOAL_NETWORK_PROBE_FAILED. */

@@ -13,6 +13,12 @@ export async function transact(script: string): Promise<void> {
   if (status !== 0) throw nftRefused(stderr)
 }
 
+/** A table's rules with their handles; empty if it does not exist. Without the elements of sets: a block list can have a million. */
+export async function listTable(table: string): Promise<string> {
+  const { stdout } = await runCommand('nft', ['--terse', '--handle', 'list', 'table', ...table.split(' ')], { timeoutMs: commandTimeoutMs })
+  return stdout
+}
+
 /** What nft says against a transaction, in a line; undefined where it would take it. Changes nothing. */
 export async function objection(script: string): Promise<string | undefined> {
   const { status, stderr } = await runCommand('nft', ['--check', '-f', '-'], { input: script, timeoutMs: commandTimeoutMs })

@@ -13,6 +13,7 @@ import { rehearsalNamespace, rehearsalOf } from '../objects/returning/rehearsal.
 import { withoutGuests } from '../objects/guest-nodes.ts'
 import { retryDelayMs, rulesCheckEveryMs } from './limits.ts'
 import { transact } from './nft.ts'
+import { replaceTables } from './tables/replace.ts'
 
 const table = 'inet shoal_rehearsal'
 const noRules = `add table ${table}\ndelete table ${table}\n`
@@ -62,11 +63,14 @@ export class RehearsalFilter {
   follow(): () => void {
     const { informers, clock } = this.#deps
     // Nodes come and go, and another program may flush the ruleset.
-    const renewal = every(clock, rulesCheckEveryMs, () => {
-      if (isRehearsing(informers)) this.#loading.changed()
-    })
+    const renewal = every(clock, rulesCheckEveryMs, () => this.renew())
     const unsubscribe = followRehearsal(informers, () => this.#loading.changed())
     return together(unsubscribe, () => renewal.cancel())
+  }
+
+  /** Sets the rules again, if there are any. */
+  renew(): void {
+    if (isRehearsing(this.#deps.informers)) this.#loading.changed()
   }
 
   /** The rules stay, as the Pods do. */
@@ -91,6 +95,6 @@ export class RehearsalFilter {
     const { informers } = this.#deps
     if (!isRehearsing(informers)) return transact(noRules)
     const addresses = withoutGuests(informers.of(nodes).cache.list()).flatMap((node) => internalAddress(node) ?? [])
-    return transact(rulesFor(addresses.filter(isIPv4)))
+    return replaceTables(rulesFor(addresses.filter(isIPv4)))
   }
 }

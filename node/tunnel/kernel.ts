@@ -7,6 +7,7 @@ import type { Endpoint } from '../../protocol/paths/types.ts'
 import { batch } from '../network/iproute.ts'
 import { countRoutes } from '../network/kernel/routes.ts'
 import { transact } from '../network/nft.ts'
+import { replaceTables } from '../network/tables/replace.ts'
 import { runCommand } from '../platform/processes.ts'
 import { askDevice, type DevicePeer, ensureDevice, portError, removeDevice, setDevice } from './device.ts'
 import { commandTimeoutMs, punchSeconds, refusalMetric, routeMetric } from './limits.ts'
@@ -63,7 +64,7 @@ export class Kernel {
   async setUp(mtu: number, notesTraffic: boolean): Promise<void> {
     this.#inForce = undefined
     try {
-      await transact(tunnelRules(this.#settings, notesTraffic))
+      await replaceTables(tunnelRules(this.#settings, notesTraffic))
       const { peers } = await ensureDevice(this.#settings)
       await batch('ip', ownEndLines(this.#own, mtu))
       const routes = await routed('dev', deviceName, 'metric', String(routeMetric))

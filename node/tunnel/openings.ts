@@ -18,7 +18,6 @@ const port = (device: string, protocol: 'tcp' | 'udp', number: number): Opening 
   hook: 'input',
   matches: [`iifname "${device}"`, `${protocol} dport ${number}`],
   options: ['-i', device, '-p', protocol, '-m', protocol, '--dport', String(number)],
-  hasPort: true,
 })
 
 /** What relays forward is let through as well. */

@@ -12,23 +12,25 @@ guarded_ranges=$(for family in -4 -6; do ip $family route show type unreachable 
 
 # Regular expressions.
 any_pod_range=$(echo "${pod_ranges:-none}" | paste -sd '|')
-any_device='shoal(0|\.wg)'
+any_device='shoal(0|\.wg|\*|\+)'
+any_ct_match='( ct status dnat( ct original .*daddr != \S+)?| ct state (established,related|related,established))?'
+any_ctstate='( -m conntrack --ctstate (RELATED,ESTABLISHED|DNAT( ! --ctorigdst \S+)?))?'
 
 close_nftables() {
   nft --terse --handle list ruleset |
-    grep -E "^table |^\schain |^\s+(ip6? [sd]addr ($any_pod_range)|.*iifname \"$any_device\".*) counter packets [0-9]+ bytes [0-9]+ accept # handle" |
+    grep -E "^table |^\schain |^\s+(ip6? [sd]addr ($any_pod_range)$any_ct_match|.*iifname \"$any_device\".*) counter packets [0-9]+ bytes [0-9]+ accept # handle" |
     awk '$1 == "table" { table = $2 " " $3; next }
          $1 == "chain" { chain = $2; next }
          { print "delete rule", table, chain, "handle", $NF }' |
     nft -f -
 }
 
-# $1 is ip or ip6. Asking the legacy iptables where nobody uses it would create its tables.
-close_legacy_iptables() {
-  grep -qsx filter "/proc/net/$1_tables_names" && command -v "$1tables-legacy" > /dev/null || return 0
-  "$1tables-legacy" -w -S |
-    grep -E "^-A (FORWARD -[sd] ($any_pod_range)|(INPUT|FORWARD) [^!]*-i $any_device( .*)?) -j ACCEPT\$" |
-    sed 's/^-A/-D/' | xargs -r -L 1 "$1tables-legacy" -w
+# $1 is the program. Not every nft can print the matches that iptables has written.
+close_iptables() {
+  command -v "$1" > /dev/null || return 0
+  "$1" -w -S 2> /dev/null |
+    grep -E "^-A (FORWARD -[sd] ($any_pod_range)$any_ctstate|(INPUT|FORWARD) [^!]*-i $any_device( .*)?) -j ACCEPT\$" |
+    sed 's/^-A/-D/' | xargs -r -L 1 "$1" -w
 }
 
 close_firewalld() {
@@ -56,8 +58,11 @@ remove_devices() {
 }
 
 close_nftables
-close_legacy_iptables ip
-close_legacy_iptables ip6
+# Asking iptables where nobody uses it would create its tables.
+for family in ip ip6; do
+  if nft list tables | grep -qx "table $family filter"; then close_iptables ${family}tables-nft; fi
+  if grep -qsx filter /proc/net/${family}_tables_names; then close_iptables ${family}tables-legacy; fi
+done
 close_firewalld
 remove_routes
 remove_devices

@@ -2,30 +2,16 @@
 // nftables.conf, and the older iptables, whose rules nft does not see. They begin anew whenever they like, so this
 // looks again and again. What the network between the machines needs is not opened here: which ports a machine shows to
 // others is its owner's decision.
-import { readFileSync } from 'node:fs'
 import { messageOf } from '../../base/errors.ts'
 import type { Logger } from '../../base/logger.ts'
-import type { Family } from '../../objects/services/ip-families.ts'
-import { expecting } from '../../platform/failures.ts'
 import { runCommand } from '../../platform/processes.ts'
 import type { CommandResult } from '../../platform/standing-shells.ts'
 import { commandFailed } from '../errors.ts'
 import { commandTimeoutMs } from '../limits.ts'
 import { transact } from '../nft.ts'
 import { bridgeName } from '../overlay/cni.ts'
-import { readIptables, readNftTable, type Rule, type Table } from './chains.ts'
-import {
-  type ForeignChain,
-  foreignChains,
-  type Hook,
-  isRuleOf,
-  missingIn,
-  type Opening,
-  type OpeningContext,
-  openingCommand,
-  openings,
-  withoutRule,
-} from './plan.ts'
+import { type Hook, type Opening, type OpeningContext, openings, planChain } from './plan.ts'
+import { type ListedChain, readFirewalls } from './reading.ts'
 
 /** A chain that drops what Pods need. */
 export interface Obstacle {
@@ -38,20 +24,8 @@ const told: { readonly [hook in Hook]: string } = {
   input: 'another program drops what comes in; what Pods and the tunnel need is let through',
 }
 
-const legacyPrograms: { readonly [family in Family]: string } = { IPv4: 'iptables-legacy', IPv6: 'ip6tables-legacy' }
-const legacyTables: { readonly [family in Family]: string } = {
-  IPv4: '/proc/net/ip_tables_names',
-  IPv6: '/proc/net/ip6_tables_names',
-}
-
-/** The kernel has these names at hand, so no other thread is woken to read them. */
-function legacyTablesOf(family: Family): readonly string[] {
-  try {
-    return readFileSync(legacyTables[family], 'utf8').split('\n')
-  } catch (error) {
-    return expecting(['ENOENT', 'EACCES'], [])(error)
-  }
-}
+/** iptables inserts by position, so the tunnel and the Pod network take turns. */
+let lastTurn: Promise<unknown> = Promise.resolve()
 
 /** All tables of nftables with their chains, without rules. */
 export const listChains = (): Promise<CommandResult> =>
@@ -62,7 +36,9 @@ export class Firewall {
   readonly #wanted: readonly Opening[]
   readonly #logger: Logger
   #obstacles: readonly Obstacle[] = []
-  #opening: Promise<void> | undefined
+  /** The run that waits for its turn, and the newest list of chains for it. */
+  #waiting: Promise<void> | undefined
+  #listed: string | undefined
 
   /** `more`: what else must pass, and the networks from which it comes. */
   constructor(
@@ -88,21 +64,20 @@ export class Firewall {
    * just said.
    */
   open(listed?: string): Promise<void> {
-    this.#opening ??= this.#open(listed).finally(() => {
-      this.#opening = undefined
-    })
-    return this.#opening
+    this.#listed = listed
+    if (this.#waiting !== undefined) return this.#waiting
+    this.#waiting = lastTurn.then(() => this.#open())
+    lastTurn = Promise.allSettled([this.#waiting])
+    return this.#waiting
   }
 
-  async #open(listed: string | undefined): Promise<void> {
+  async #open(): Promise<void> {
+    this.#waiting = undefined
     const found: Obstacle[] = []
-    for (const { chain, hook, missing, act } of [
-      ...(await this.#closed(listed ?? (await listChains()).stdout)),
-      ...(await this.#closedLegacy()),
-    ]) {
-      if (missing.length === 0) continue
+    for (const listed of await readFirewalls(this.#listed ?? (await listChains()).stdout)) {
+      const chain = nameOf(listed)
       try {
-        if (await act()) this.#logger.info(told[hook], { chain })
+        if (await this.#openChain(listed)) this.#logger.info(told[listed.chain.hook], { chain })
       } catch (error) {
         // The chain is another's: it may be gone by now, or its owner may let nobody else in.
         found.push({ chain, reason: messageOf(error) })
@@ -112,30 +87,13 @@ export class Firewall {
     this.#obstacles = found
   }
 
-  async #closed(listed: string): Promise<readonly Closed[]> {
-    const closed: Closed[] = []
-    for (const [name, chains] of Map.groupBy(foreignChains(listed), ({ family, table }) => `${family} ${table}`)) {
-      // Tersely, without the elements of sets: a block list can have a million.
-      const { stdout } = await runCommand('nft', ['--terse', '--handle', 'list', 'table', ...name.split(' ')], {
-        timeoutMs: commandTimeoutMs,
-      })
-      const table = readNftTable(stdout)
-      for (const chain of chains) {
-        const missing = missingIn(chain, table, this.#wanted)
-        closed.push({ chain: nameOf(chain), hook: chain.hook, missing, act: () => this.#insert(chain, table, missing) })
-      }
-    }
-    return closed
-  }
-
-  async #insert(chain: ForeignChain, table: Table, missing: readonly Opening[]): Promise<boolean> {
-    if (isOfIptables(chain) && missing.some(({ hasPort }) => hasPort === true) && (await hasIptables()))
-      return insertByIptables('iptables-nft', chain.name, missing)
-    const deletions = shadowed(table, chain.name, missing).map(
-      ({ handle }) => `delete rule ${nameOf(chain)} handle ${handle}`,
-    )
+  /** Answers whether there was something to be done. */
+  async #openChain({ chain, table, iptables }: ListedChain): Promise<boolean> {
+    const commands = planChain(chain, table, this.#wanted)
+    if (commands.nft.length === 0) return false
     try {
-      await transact([...deletions, ...missing.map((opening) => openingCommand(chain, opening))].join('\n'))
+      if (iptables === undefined) await transact(commands.nft.join('\n'))
+      else await run(`${iptables}-restore`, ['-w', '--noflush'], `*filter\n${commands.iptables.join('\n')}\nCOMMIT\n`)
       return true
     } catch (error) {
       if (chain.table !== 'firewalld') throw error
@@ -151,70 +109,15 @@ export class Firewall {
   async #askFirewalld(): Promise<boolean> {
     const { stdout } = await runCommand('nft', ['list', 'table', 'inet', 'firewalld'], { timeoutMs: commandTimeoutMs })
     const missing = this.#podNetworks.filter((network) => !stdout.includes(` saddr ${network} `))
-    for (const network of missing) await run('firewall-cmd', '--quiet', '--zone=trusted', `--add-source=${network}`)
+    for (const network of missing) await run('firewall-cmd', ['--quiet', '--zone=trusted', `--add-source=${network}`])
     return missing.length > 0
   }
-
-  /** Where nobody uses the older iptables it must not be asked: the question alone makes its tables. */
-  async #closedLegacy(): Promise<readonly Closed[]> {
-    const closed: Closed[] = []
-    for (const family of new Set(this.#wanted.map((opening) => opening.family))) {
-      if (!legacyTablesOf(family).includes('filter')) continue
-      const program = legacyPrograms[family]
-      const table = await listIptables(program)
-      for (const hook of ['input', 'forward'] as const) {
-        const name = hook.toUpperCase()
-        const chain = { family: family === 'IPv4' ? 'ip' : 'ip6', table: 'filter', name, hook }
-        const missing = missingIn(chain, table, this.#wanted)
-        closed.push({ chain: `${program} ${name}`, hook, missing, act: () => insertByIptables(program, name, missing) })
-      }
-    }
-    return closed
-  }
 }
 
-interface Closed {
-  readonly chain: string
-  readonly hook: Hook
-  readonly missing: readonly Opening[]
-  /** Opens it; false when it was open by other means. */
-  readonly act: () => Promise<boolean>
-}
+const nameOf = ({ chain: { family, table, name }, iptables }: ListedChain): string =>
+  iptables?.endsWith('legacy') === true ? `${iptables} ${name}` : `${family} ${table} ${name}`
 
-const isOfIptables = ({ family, table, name }: ForeignChain): boolean =>
-  family === 'ip' && table === 'filter' && ['INPUT', 'FORWARD'].includes(name)
-
-const hasIptables = async (): Promise<boolean> =>
-  (await runCommand('iptables-nft', ['--version'], { timeoutMs: commandTimeoutMs })).status === 0
-
-/** Rules for these openings that no packet reaches. They are removed, so that they do not pile up. */
-const shadowed = (table: Table, chain: string, missing: readonly Opening[]): readonly Rule[] =>
-  table.get(chain)?.rules.filter((rule) => missing.some((opening) => isRuleOf(opening, rule))) ?? []
-
-async function listIptables(program: string, ...chain: readonly string[]): Promise<Table> {
-  const { stdout } = await runCommand(program, ['-w', '-S', ...chain], { timeoutMs: commandTimeoutMs })
-  return readIptables(stdout)
-}
-
-/** Answers whether there was something to be done: nft may print in other words what iptables has written. */
-async function insertByIptables(program: string, chain: string, wanted: readonly Opening[]): Promise<boolean> {
-  const whole = await listIptables(program)
-  // iptables lists no table in which nft has written a rule that it cannot read.
-  const table = whole.has(chain) ? whole : await listIptables(program, chain)
-  let isChanged = false
-  for (const opening of withoutRule(table, chain, wanted)) {
-    const rule = [chain, ...opening.options, '-j', 'ACCEPT']
-    if (shadowed(table, chain, [opening]).length > 0) await run(program, '-w', '-D', ...rule)
-    else if ((await runCommand(program, ['-w', '-C', ...rule], { timeoutMs: commandTimeoutMs })).status === 0) continue
-    await run(program, '-w', '-I', ...rule)
-    isChanged = true
-  }
-  return isChanged
-}
-
-const nameOf = ({ family, table, name }: ForeignChain): string => `${family} ${table} ${name}`
-
-async function run(program: string, ...args: readonly string[]): Promise<void> {
-  const { status, stderr } = await runCommand(program, args, { timeoutMs: commandTimeoutMs })
+async function run(program: string, args: readonly string[], input = ''): Promise<void> {
+  const { status, stderr } = await runCommand(program, args, { input, timeoutMs: commandTimeoutMs })
   if (status !== 0) throw commandFailed.make({ command: `${program} ${args.join(' ')}`, reason: stderr.trim() })
 }

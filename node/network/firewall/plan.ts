@@ -11,6 +11,8 @@ export type Hook = 'input' | 'forward'
 export interface OpeningContext {
   readonly family: Family
   readonly clusterCidr: string
+  /** The range of cluster IPs, which are not published. */
+  readonly serviceCidr?: string | undefined
   /**
    * Address of the cluster's DNS, if it is of this family; nothing else may listen there, or Pods reach it past the
    * firewall.
@@ -22,15 +24,14 @@ export interface OpeningContext {
 export interface Opening {
   readonly family: Family
   readonly hook: Hook
-  /**
-   * In nft's words. Only interfaces and addresses: chains that iptables has made must stay readable for it, and its
-   * older versions refuse a whole chain for one other match.
-   */
+  /** As nft lists them. */
   readonly matches: readonly string[]
-  /** The same for iptables. */
+  /** The same as iptables lists them. */
   readonly options: readonly string[]
-  /** It matches a port as well: in a chain that iptables has made, only iptables may write it. */
-  readonly hasPort?: true
+  /** It admits outside clients, so the administrator's rules in DOCKER-USER must come first. */
+  readonly isPublic?: true
+  /** A wider opening of 0.2.0 and earlier, whose rule is removed. */
+  readonly replaces?: Opening
 }
 
 /** A chain of another program through which packets have to go. */
@@ -42,8 +43,32 @@ export interface ForeignChain {
   readonly hook: Hook
 }
 
+/** Traffic of Pods and nodes, which arrives on Shoal's own devices; replies to Pods; and published ports. */
+function forwarded({ family, clusterCidr, serviceCidr }: OpeningContext): readonly Opening[] {
+  const ip = family === 'IPv4' ? 'ip' : 'ip6'
+  const hook = 'forward'
+  const fromPods: Opening = { family, hook, matches: [`${ip} saddr ${clusterCidr}`], options: ['-s', clusterCidr] }
+  const toPods: Opening = { family, hook, matches: [`${ip} daddr ${clusterCidr}`], options: ['-d', clusterCidr] }
+  const narrowed = (wide: Opening, match: string, options: string): Opening => ({
+    ...wide,
+    matches: [...wide.matches, match],
+    options: [...wide.options, ...options.split(' ')],
+  })
+  const translated = narrowed(toPods, 'ct status dnat', '-m conntrack --ctstate DNAT')
+  const published =
+    serviceCidr === undefined
+      ? translated
+      : narrowed(translated, `ct original ${ip} daddr != ${serviceCidr}`, `! --ctorigdst ${serviceCidr}`)
+  return [
+    { ...published, isPublic: true },
+    ...[fromPods, toPods].map((wide) => ({ ...narrowed(wide, 'iifname "shoal*"', '-i shoal+'), replaces: wide })),
+    narrowed(toPods, 'ct state established,related', '-m conntrack --ctstate RELATED,ESTABLISHED'),
+  ]
+}
+
 /** What Pods need: to send and be sent packets, and to ask this machine for names. */
-export function openings({ family, clusterCidr, dnsAddress }: OpeningContext, bridge: string): readonly Opening[] {
+export function openings(context: OpeningContext, bridge: string): readonly Opening[] {
+  const { family, dnsAddress } = context
   const ip = family === 'IPv4' ? 'ip' : 'ip6'
   const names: readonly Opening[] =
     dnsAddress === undefined
@@ -56,11 +81,7 @@ export function openings({ family, clusterCidr, dnsAddress }: OpeningContext, br
             options: ['-d', `${dnsAddress}/32`, '-i', bridge],
           },
         ]
-  return [
-    { family, hook: 'forward', matches: [`${ip} saddr ${clusterCidr}`], options: ['-s', clusterCidr] },
-    { family, hook: 'forward', matches: [`${ip} daddr ${clusterCidr}`], options: ['-d', clusterCidr] },
-    ...names,
-  ]
+  return [...forwarded(context), ...names]
 }
 
 /**
@@ -84,24 +105,70 @@ export function isRuleOf({ matches, options }: Opening, { text }: Rule): boolean
   return /^counter packets \d+ bytes \d+ accept$/.test(rest)
 }
 
-/** The openings that have no rule in the chain, or only one that no packet reaches. */
+const userChain = 'DOCKER-USER'
+const isUserJump = ({ target }: Rule): boolean => target === userChain
+
+/** The rules that a client reaches whom an allow list in DOCKER-USER has admitted. */
+const rulesForAdmitted = (table: Table, chain: string): readonly Rule[] =>
+  effectiveRules(new Map([...table].filter(([name]) => name !== userChain)), chain)
+
+function behindUserRules(table: Table, chain: string): readonly Rule[] {
+  const rules = rulesForAdmitted(table, chain)
+  return rules.slice(rules.findIndex(isUserJump) + 1)
+}
+
+/** The openings that have no rule in the chain, or only one in the wrong place. */
 export function withoutRule(table: Table, chain: string, wanted: readonly Opening[]): readonly Opening[] {
-  const rules = effectiveRules(table, chain)
-  return wanted.filter((opening) => !rules.some((rule) => isRuleOf(opening, rule)))
+  return wanted.filter((opening) => {
+    const rules = opening.isPublic === true ? behindUserRules(table, chain) : effectiveRules(table, chain)
+    return !rules.some((rule) => isRuleOf(opening, rule))
+  })
 }
 
 /** Whether the chain sees packets of this family. */
-const sees = (chain: ForeignChain, { family, hook }: Opening): boolean =>
+export const sees = (chain: ForeignChain, { family, hook }: Pick<Opening, 'family' | 'hook'>): boolean =>
   chain.hook === hook && (chain.family === 'inet' || chain.family === (family === 'IPv4' ? 'ip' : 'ip6'))
 
-/** What a chain keeps from passing though it must. */
+const rulesFor = (table: Table, chain: string, some: readonly Opening[]): readonly Rule[] =>
+  table.get(chain)?.rules.filter((rule) => some.some((opening) => isRuleOf(opening, rule))) ?? []
+
+const replacedBy = (wanted: readonly Opening[]): readonly Opening[] => wanted.flatMap(({ replaces }) => replaces ?? [])
+
+/** What a chain lacks. One that was opened before is kept in order, even if it is no longer closed. */
 export function missingIn(chain: ForeignChain, table: Table, wanted: readonly Opening[]): readonly Opening[] {
   const seen = wanted.filter((opening) => sees(chain, opening))
-  return isClosed(table, chain.name) ? withoutRule(table, chain.name, seen) : []
+  const wasOpened = rulesFor(table, chain.name, [...seen, ...replacedBy(seen)]).length > 0
+  return wasOpened || isClosed(table, chain.name) ? withoutRule(table, chain.name, seen) : []
 }
 
-/**
- * The command that opens. With a counter, as iptables writes its rules: it must be able to save and restore this one.
- */
-export const openingCommand = ({ family, table, name }: ForeignChain, { matches }: Opening): string =>
-  `insert rule ${family} ${table} ${name} ${matches.join(' ')} counter accept`
+/** With a counter, as iptables writes its rules. Without `after`, the rule becomes the first. */
+export function openingCommand({ family, table, name }: ForeignChain, { matches }: Opening, after?: Rule): string {
+  const chain = `${family} ${table} ${name}`
+  const place = after === undefined ? `insert rule ${chain}` : `add rule ${chain} position ${after.handle}`
+  return `${place} ${matches.join(' ')} counter accept`
+}
+
+/** The commands that give a chain the wanted rules, for nft and for iptables-restore. Both are empty if it has them. */
+export function planChain(
+  chain: ForeignChain,
+  table: Table,
+  wanted: readonly Opening[],
+): Record<'nft' | 'iptables', readonly string[]> {
+  const { name } = chain
+  const missing = missingIn(chain, table, wanted)
+  const replaced = replacedBy(wanted).filter((opening) => sees(chain, opening))
+  const stale = rulesFor(table, name, [...missing, ...replaced])
+  const nft = stale.map(({ handle }) => `delete rule ${chain.family} ${chain.table} ${name} handle ${handle}`)
+  const iptables = stale.map(({ text }) => `-D ${name} ${text}`)
+  const kept = rulesForAdmitted(table, name).filter((rule) => !stale.includes(rule))
+  let userJumpAt = kept.findIndex(isUserJump)
+  const userJump = kept[userJumpAt]
+  for (const opening of missing) {
+    const after = opening.isPublic === true ? userJump : undefined
+    nft.push(openingCommand(chain, opening, after))
+    // iptables counts rules from 1.
+    iptables.push(`-I ${name} ${after === undefined ? 1 : userJumpAt + 2} ${opening.options.join(' ')} -j ACCEPT`)
+    if (after === undefined) userJumpAt++
+  }
+  return { nft, iptables }
+}

@@ -3,7 +3,7 @@
 // hands such packets to the router, both ways.
 import type { Family } from '../../objects/services/ip-families.ts'
 import { keepSetting } from '../kernel/settings.ts'
-import { transact } from '../nft.ts'
+import { replaceTables } from '../tables/replace.ts'
 import { bridgeMac, hasBridge } from './bridge.ts'
 
 /** Pods of one family on this machine. */
@@ -44,7 +44,7 @@ export function showBridged(): boolean {
 export async function routeBridged(pods: readonly BridgedPods[]): Promise<boolean> {
   if (!(await hasBridge())) return false
   try {
-    await transact(bridgedRules(pods, await bridgeMac()))
+    await replaceTables(bridgedRules(pods, await bridgeMac()))
     return true
   } catch (error) {
     // An ordinary user may not lead bridged packets to the router. In a network of his own he may have them shown to

@@ -19,10 +19,11 @@ import { hasIsolatedLabel } from '../../objects/services/isolated.ts'
 import { familyOf } from '../../objects/services/ip-families.ts'
 import { runCommand } from '../../platform/processes.ts'
 import { commandTimeoutMs, promptPolicyPods, retryDelayMs, rulesCheckEveryMs, selectionListedMs } from '../limits.ts'
-import { objection, transact } from '../nft.ts'
+import { objection } from '../nft.ts'
 import { bridgeMac } from '../overlay/bridge.ts'
 import { showBridged } from '../overlay/bridged.ts'
 import { Selection } from '../selection.ts'
+import { replaceTables } from '../tables/replace.ts'
 import { effectivePolicies } from './isolated-namespaces.ts'
 import { concernsPolicies, type Isolation, isolations, isSelected, withoutAllowances } from './model.ts'
 import { namedPods } from './named-pods.ts'
@@ -94,7 +95,7 @@ export class PolicyEnforcer {
     await this.#deps.informers.whenSynced()
     this.#begun = true
     const changed = (): void => this.#loading.changed()
-    const checking = every(this.#deps.clock, rulesCheckEveryMs, () => void this.#check())
+    const checking = every(this.#deps.clock, rulesCheckEveryMs, () => void this.check())
     this.#endings.push(
       () => checking.cancel(),
       this.#policies.onChange(changed),
@@ -207,7 +208,7 @@ export class PolicyEnforcer {
     const rules = this.#rulesOf(isolated, mac)
     if (rules !== this.#rules) {
       try {
-        await transact(rules)
+        await replaceTables(rules, this.#rules)
       } catch (error) {
         await this.#settle(allowing, mac, error)
         await this.#load()
@@ -246,8 +247,9 @@ export class PolicyEnforcer {
     }
   }
 
-  /** `flush ruleset` takes these tables away as well. */
-  async #check(): Promise<void> {
+  /** Loads the tables again if they are gone, as after `flush ruleset`. */
+  async check(): Promise<void> {
+    if (this.#rules === undefined) await this.#loading.whenIdle()
     const tables = ['ip', 'ip6', 'bridge'].map((family) => `table ${family} ${policyTable}`).filter((table) => this.#rules?.includes(`${table} {`))
     if (tables.length === 0) return
     const { status, stdout } = await runCommand('nft', ['list', 'tables'], { timeoutMs: commandTimeoutMs })

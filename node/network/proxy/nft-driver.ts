@@ -7,8 +7,10 @@ import type { Family } from '../../objects/services/ip-families.ts'
 import { Dialogue } from '../../platform/dialogue.ts'
 import { changesPerSession, commandTimeoutMs, lineTransactionMaxChars } from '../limits.ts'
 import { Firewall, listChains, type Obstacle } from '../firewall/firewall.ts'
+import type { OpeningContext } from '../firewall/plan.ts'
 import { nftRefused, transact } from '../nft.ts'
 import { routeBridged } from '../overlay/bridged.ts'
+import { replaceTables } from '../tables/replace.ts'
 import { Frontends, type RulesChange } from './frontends.ts'
 import type { Rule } from './model.ts'
 import { chainsOf, change, type Elements, elementsOf, type RulesContext, tableName, tableOf, wholeTable } from './rules.ts'
@@ -30,7 +32,9 @@ export class NftDriver {
   #inForce: InForce | undefined
   /** Somebody removed what was in force. */
   #isGone = false
-  /** At the last check. Not every kernel takes that table. */
+  /** Settles when the latest load of whole tables has ended. */
+  #loaded: Promise<unknown> = Promise.resolve()
+  /** At any check. Not every kernel takes that table. */
   #hadBridgeTable = false
   readonly #chains: Record<Family, Set<string>> = { IPv4: new Set(), IPv6: new Set() }
   #session: Dialogue | undefined
@@ -39,7 +43,7 @@ export class NftDriver {
   #listens = true
 
   /** `contexts`: one for each family of addresses that this machine has. */
-  constructor(contexts: readonly RulesContext[], logger: Logger) {
+  constructor(contexts: readonly (RulesContext & OpeningContext)[], logger: Logger) {
     this.#contexts = contexts
     this.#logger = logger
     this.#firewall = new Firewall(contexts, logger)
@@ -75,11 +79,17 @@ export class NftDriver {
         this.#logger.warn('a change of the rules was refused; loading all of them', { error })
       }
     }
+    const loading = this.#loadAll(rules, fenced, own)
+    this.#loaded = Promise.allSettled([loading])
+    await loading
+  }
+
+  async #loadAll(rules: Iterable<Rule>, fenced: readonly string[], own: readonly string[]): Promise<void> {
     this.#inForce = undefined
     const seesBridged = await this.#routeBridged()
     const whole = [...rules]
     const tables = this.#contexts.map((context) => ({ context: { ...context, seesBridged }, all: elementsOf(whole, fenced, context.family, own) }))
-    await transact(tables.map(({ context, all }) => wholeTable(context, all)).join('\n'))
+    await replaceTables(tables.map(({ context, all }) => wholeTable(context, all)).join('\n'))
     this.#inForce = { frontends: new Frontends(whole), fenced, own }
     for (const { context, all } of tables) {
       this.#chains[context.family].clear()
@@ -102,15 +112,17 @@ export class NftDriver {
    * Debian's nftables.service begins with it: then the next `apply` loads everything. It may be asked while rules are applied.
    */
   async isIntact(): Promise<boolean> {
+    await this.#loaded
     if (this.#inForce === undefined) return true
     const { status, stdout } = await listChains()
     const tables = new Set(stdout.split('\n'))
     const hasBridgeTable = tables.has(`table bridge ${tableName} {`)
     const hasAll = (hasBridgeTable || !this.#hadBridgeTable) && this.#contexts.every(({ family }) => tables.has(`table ${tableOf(family)} {`))
-    this.#hadBridgeTable = hasBridgeTable
+    this.#hadBridgeTable ||= hasBridgeTable
     this.#isGone = status === 0 && !hasAll
+    const opening = this.#firewall.open(stdout)
     if (this.#isGone) this.#logger.warn('somebody removed the rules; loading all of them')
-    else await this.#firewall.open(stdout)
+    else await opening
     return !this.#isGone
   }
 

@@ -50,6 +50,8 @@ interface Waiter {
 }
 
 export class Proxy {
+  /** By the key of their Service; host ports under the empty key. */
+  readonly rulesByOwner = new Map<string, OwnerChange['come']>()
   readonly #deps: ProxyDeps
   readonly #services: Informer<Service>
   readonly #slices: Informer<EndpointSlice>
@@ -102,15 +104,13 @@ export class Proxy {
   /** Starts to follow changes; the first rules are in force when it resolves. Rejects when they are refused. */
   async start(): Promise<void> {
     const dirty = (): void => this.#changed()
-    // Beside the loading, so that no change of endpoints waits for it.
-    const check = (): void => void this.#deps.driver.isIntact().then((isIntact) => isIntact || dirty())
     const portsChanged = (): void => {
       this.#portOwners = undefined
       dirty()
     }
     const { peerPorts } = this.#deps
     const checking = every(this.#deps.clock, rulesCheckEveryMs, () => {
-      check()
+      this.check()
       peerPorts?.forgetListeners()
       if (peerPorts?.isAsked === true) portsChanged()
     })
@@ -141,7 +141,12 @@ export class Proxy {
     this.#synced = true
     this.#changed()
     await this.#loading.whenDone()
-    check()
+    this.check()
+  }
+
+  /** Loads the rules again if they are gone. It looks beside the loading, so that no change of endpoints waits for it. */
+  check(): void {
+    void this.#deps.driver.isIntact().then((isIntact) => isIntact || this.#changed())
   }
 
   async stop(): Promise<void> {
@@ -206,6 +211,10 @@ export class Proxy {
     const serving = this.#surroundings.now()
     const changes = this.#retries.attempt('rules', () => this.#update(serving, peerPorts), () => this.#changed())
     for (const { owner, come } of changes) this.#unloaded.set(owner, { rules: come, slices: serving.slicesOf(owner) })
+    for (const { owner, come } of changes) {
+      if (come.length > 0) this.rulesByOwner.set(owner, come)
+      else this.rulesByOwner.delete(owner)
+    }
     const news = { gone: changes.flatMap(({ gone }) => gone), come: changes.flatMap(({ come }) => come) }
     this.#ruleCount += news.come.length - news.gone.length
     this.#fenced ??= this.#nodes.cache.list().flatMap(fencedPods).map(({ address }) => address)

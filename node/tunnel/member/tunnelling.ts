@@ -20,6 +20,7 @@ import { Firewall, listChains, type Obstacle } from '../../network/firewall/fire
 import { rulesCheckEveryMs } from '../../network/limits.ts'
 import { forward } from '../../network/overlay/forwarding.ts'
 import { outsideInterface } from '../../network/overlay/outside.ts'
+import { onRulesetChange } from '../../network/tables/monitor.ts'
 import { endpointsOf, hostsOf, outerAddresses, portOf } from '../../peer/addresses.ts'
 import type { PeerIdentity } from '../../peer/data-directory.ts'
 import type { KnownPeer } from '../../peer/types.ts'
@@ -145,6 +146,7 @@ export class Tunnelling implements Startable {
     this.#noteMissed()
     this.#timers = [
       every(clock, rulesCheckEveryMs, () => void this.#check()),
+      { cancel: onRulesetChange(this.#deps, () => void this.#checkRules()) },
       every(clock, nameCheckMs, () => void this.outside.resolve()),
     ]
   }
@@ -236,6 +238,10 @@ export class Tunnelling implements Startable {
     const { paths, nat } = this.#tunnel.view()
     if (this.#detours !== '[]' && this.#deps.hasQuorum()) this.#tunnel.accepted()
     this.#mapping.tick(this.outside.address, nat !== 'none' && paths.some(({ kind }) => kind === 'relay'))
+    await this.#checkRules()
+  }
+
+  async #checkRules(): Promise<void> {
     const { status, stdout } = await listChains()
     if (status !== 0) return
     if (!hasTunnelRules(stdout) || this.#tunnel.lacksRoutes()) this.#tunnel.repair()

@@ -13,6 +13,7 @@ const context = {
   family: 'IPv4',
   podCidr: '10.8.1.0/24',
   clusterCidr: '10.8.0.0/14',
+  serviceCidr: '10.96.0.0/12',
   dnsAddress: '10.96.0.10',
   outside: 'eth0',
 } as const
@@ -26,7 +27,8 @@ for program in iptables-nft iptables-legacy; do
   for chain in INPUT FORWARD; do $program -A $chain -s 10.0.0.0/8 -j ACCEPT; done
 done`
 
-const wanted = [...openings(context, bridgeName), ...tunnelOpenings({ peers: 7447, api: 6443, kubelet: 10250 })]
+const ofPods = openings(context, bridgeName).flatMap((one) => [one, one.replaces ?? []].flat())
+const wanted = [...ofPods, ...tunnelOpenings({ peers: 7447, api: 6443, kubelet: 10250 })]
 const inNftables = wanted.map((one) =>
   openingCommand({ family: 'inet', table: 'mine', name: one.hook, hook: one.hook }, one),
 )

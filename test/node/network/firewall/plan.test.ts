@@ -103,14 +103,18 @@ table inet firewalld {\n\tchain nat_PREROUTING {\n\t\ttype nat hook prerouting p
     const missingInLegacy = (listed: string) =>
       missingIn({ ...input, name: 'FORWARD', hook: 'forward' }, readIptables(listed), wanted)
     deepEqual(
-      missingInLegacy('-P FORWARD DROP\n-A FORWARD -s 10.244.0.0/16 -j ACCEPT\n').map(({ options }) =>
+      missingInLegacy('-P FORWARD DROP\n-A FORWARD -s 10.244.0.0/16 -i shoal+ -j ACCEPT\n').map(({ options }) =>
         options.join(' '),
       ),
-      ['-d 10.244.0.0/16'],
+      [
+        '-d 10.244.0.0/16 -m conntrack --ctstate DNAT',
+        '-d 10.244.0.0/16 -i shoal+',
+        '-d 10.244.0.0/16 -m conntrack --ctstate RELATED,ESTABLISHED',
+      ],
     )
     deepEqual(
       missingInLegacy('-P FORWARD ACCEPT\n-A FORWARD -j REJECT --reject-with icmp-port-unreachable\n').length,
-      2,
+      4,
     )
     deepEqual(missingInLegacy('-P FORWARD ACCEPT\n-A FORWARD -s 192.0.2.1/32 -j DROP\n'), [])
   })

@@ -80,7 +80,7 @@ describe('network / proxy / nft driver', () => {
       await driver.isIntact()
       await driver.isIntact()
       answers.push(accepts())
-    `), { answers: [[], ['ip daddr 10.244.0.0/16', 'ip saddr 10.244.0.0/16']], warnings: [told] })
+    `), { answers: [[], [...Array(3).fill('ip daddr 10.244.0.0/16'), 'ip saddr 10.244.0.0/16']], warnings: [told] })
   })
 
   it('takes another nft after a thousand changes', () => {
