@@ -31,6 +31,7 @@ export const daemonOptions = {
     help: 'A shared folder for bootstrap and discovery. The first node creates the cluster and the others join it. Nodes also use it to find each other after their addresses change. Anyone who can read it can join. If unset, the node waits for `shoal init` or `shoal join`.',
   },
   kubeletPort: { name: 'kubelet-port', type: 'integer', default: 10250, unit: 'port', least: 1, most: 65535, help: 'The port on which this node serves logs and exec to other nodes.' },
+  kubeletListenAll: { name: 'kubelet-listen-all', type: 'flag', default: false, help: 'Open the kubelet port on all addresses, for monitoring from outside the cluster. With WireGuard, it is otherwise open only on 127.0.0.1 and in the tunnel.' },
   logLevel: { name: 'log-level', type: 'string', value: 'level', default: 'info', help: 'The minimum severity to log: debug, info, warn, error or silent.' },
   rootless: { name: 'rootless', type: 'flag', default: false, help: 'Set this if the node runs in a user namespace. It disables cgroup limits and reads usage from /proc.' },
   criEndpoint: {

@@ -176,6 +176,7 @@ export async function runMachine(
         cniDirectory: options.cniDirectory,
         ipamDirectory,
         clusterCidr,
+        serviceCidr: services,
         dnsAddress,
         domain: clusterDomain,
         outsideAddress: () => location.outside(),
@@ -211,6 +212,8 @@ export async function runMachine(
     kubelet: () => kubelet,
     dataDirectory: options.dataDirectory,
   })
+  // Without the tunnel, other nodes connect to the outside address.
+  const isKubeletPrivate = !options.kubeletListenAll && !location.internal().includes(location.outside())
   const kubelet: Kubelet = createKubelet(
     {
       transport: api.node,
@@ -302,7 +305,8 @@ export async function runMachine(
       criEndpoint: options.criEndpoint,
       ctrPath: 'ctr',
       port: options.kubeletPort,
-      listenAddress: undefined,
+      listenAddress: isKubeletPrivate ? '127.0.0.1' : undefined,
+      moreListenAddresses: isKubeletPrivate ? location.internal() : [],
       certificates: kubeletCertificates(peer.identity),
       rootless: options.rootless,
       cgroupParent: options.cgroupRoot,

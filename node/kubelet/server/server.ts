@@ -37,6 +37,7 @@ import type { VolumeContents } from '../volumes/contents.ts'
 import { replacedKeptMs } from '../volumes/kept/limits.ts'
 import { isMachine, machineOf } from './access.ts'
 import type { Access, ServeCommand, ServeCopies } from './access.ts'
+import { alsoListen } from './more-addresses.ts'
 import { OpenRequests } from './open-requests.ts'
 import { passThrough } from './pass-through.ts'
 import { parseRequest } from './requests.ts'
@@ -77,15 +78,16 @@ export interface ServerDeps {
 
 export class KubeletServer {
   readonly #deps: ServerDeps
-  readonly #options: Pick<KubeletOptions, 'port' | 'listenAddress' | 'certificates'>
+  readonly #options: Pick<KubeletOptions, 'port' | 'listenAddress' | 'moreListenAddresses' | 'certificates'>
   readonly #targets: Targets
   readonly #openRequests: OpenRequests
   readonly #sockets = new Set<Duplex>()
   #server: Server | undefined
+  readonly #endings: (() => void)[] = []
   /** PEM: whose clients are believed. */
   #authorities = ''
 
-  constructor(deps: ServerDeps, options: Pick<KubeletOptions, 'port' | 'listenAddress' | 'certificates'>) {
+  constructor(deps: ServerDeps, options: Pick<KubeletOptions, 'port' | 'listenAddress' | 'moreListenAddresses' | 'certificates'>) {
     this.#deps = deps
     this.#options = options
     this.#targets = new Targets(deps)
@@ -120,12 +122,14 @@ export class KubeletServer {
         resolve()
       })
     })
+    for (const host of this.#options.moreListenAddresses ?? []) this.#endings.push(alsoListen(this.#deps, server, { host, port: this.port() }))
   }
 
   async stop(): Promise<void> {
     const server = this.#server
     if (server === undefined) return
     this.#server = undefined
+    for (const end of this.#endings.splice(0)) end()
     this.#openRequests.stop()
     const closed = new Promise<void>((resolve) => server.close(() => resolve()))
     for (const socket of this.#sockets) socket.destroy()
