@@ -15,6 +15,7 @@ import type { Transport } from '../client/types.ts'
 import type { KeyedCertificate, TokenVerifier } from '../identity/ca.ts'
 import { outdated } from '../identity/authentication.ts'
 import type { ClientCertificate, IsMember, JudgePerson } from '../identity/authentication.ts'
+import type { PeerCredentials } from '../identity/credentials.ts'
 import { readableNamespaces } from '../identity/readable-namespaces.ts'
 import { Tokens } from '../identity/tokens.ts'
 import type { User } from '../identity/users.ts'
@@ -55,6 +56,8 @@ import type { Ids, IsGuest, Rest } from './rest.ts'
 import { ServerPaths } from './documents/server-paths.ts'
 import { Storage } from './storage.ts'
 import { Authenticator } from './team/authenticator.ts'
+import type { CredentialRecords } from './team/credential-records.ts'
+import { lastUseRecorder } from './team/last-use.ts'
 import { OpenStreams } from './team/open-streams.ts'
 import { KubeletUsage } from './usage/kubelet-usage.ts'
 import type { UnstoredDeps } from './unstored/types.ts'
@@ -84,6 +87,8 @@ export interface ApiServerDeps {
   readonly isFollower?: Rest['isFollower']
   /** Without it all certificates of people count that an authority has signed. */
   readonly judgePerson?: JudgePerson
+  /** Without it only personal kubeconfigs are listed and revoked. */
+  readonly peerCredentials?: PeerCredentials
   /** How long the main thread has waited for a processor in all its life. Without it processors never count as short. */
   readonly mainWaitedMs?: () => number
   /** The release of Kubernetes that the cluster speaks now. */
@@ -118,6 +123,7 @@ export interface ApiServerOptions extends AdmissionOptions {
 export class ApiServer implements Startable {
   readonly storage: Storage
   readonly tokens: Tokens
+  readonly credentials: CredentialRecords
   readonly usage: KubeletUsage
   readonly #options: ApiServerOptions
   readonly #inProcess: InProcessDeps
@@ -140,10 +146,13 @@ export class ApiServer implements Startable {
     const common = { storage: this.storage, release: deps.release, clock: deps.clock, logger: this.#logger, metrics: deps.metrics }
     const authenticator = new Authenticator({ ...common, tokens: this.tokens, outdated: (certificate) => this.#outdated(certificate) })
     const auditing = this.#auditing = new Auditing({ ...common, place: deps.audit, uid: () => deps.ids.uid() })
+    const { peerCredentials } = deps
+    this.credentials = authenticator.records
     const team = {
       authenticator, auditing,
+      noteUse: lastUseRecorder({ ...common, authenticator, peerCredentials }),
       openStreams: new OpenStreams({ ...common, authenticator, hasQuorum: () => deps.agreed.quorum() }),
-      teamPaths: (call: Call) => answerTeamPath({ rest, authenticator, auditing }, call),
+      teamPaths: (call: Call) => answerTeamPath({ rest, authenticator, auditing, peerCredentials }, call),
       commands: async (call: Call, certificate: ClientCertificate | undefined) =>
         (await import('./commands/gate.ts')).answerCommand({ rest, routes: deps.features.commandRoutes, run: deps.commands }, call, certificate),
     }

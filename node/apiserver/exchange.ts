@@ -120,7 +120,10 @@ export function clientCertificate(socket: TLSSocket): ClientCertificate | undefi
 }
 
 function readCertificate(socket: TLSSocket): ClientCertificate | undefined {
-  if (!socket.authorized) return socket.getPeerX509Certificate() === undefined ? undefined : unverified
+  if (!socket.authorized) {
+    const shown = socket.getPeerX509Certificate()
+    return shown && { ...unverified, expiresMs: shown.validToDate.getTime() }
+  }
   const { subject, subjectaltname: alternativeNames, valid_to: validTo, fingerprint256 } = socket.getPeerCertificate()
   if (subject === undefined || typeof subject.CN !== 'string') return undefined
   const organizations: unknown = subject.O

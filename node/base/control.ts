@@ -465,8 +465,10 @@ export interface RouteAccess {
 /** Who sends a request to a route. */
 export interface ControlCaller {
   readonly name: string
-  /** Came over the socket or with the admin certificate, and not with a credential that can be revoked by itself. */
+  /** Came over the socket or with the admin certificate. */
   readonly isOwner: boolean
+  /** The ID that `shoal user list` shows for the caller's credential. Root on a node has none. */
+  readonly credential?: string | undefined
 }
 
 /** Whoever may open the socket. */

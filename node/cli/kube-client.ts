@@ -22,7 +22,7 @@ export async function accessOf(context: CliContext, flags: TargetFlags): Promise
   const files = kubeconfigsOf(context, flags)
   if (files.length > 0) return readAccess(context, flags, files)
   const override = serverOverride(flags)
-  const text = await askSocket(context, flags, controlRoutes.kubeconfig.request({ query: {} }))
+  const text = await askSocket(context, flags, controlRoutes.kubeconfig.request({ query: { transient: true } }))
   return { ...(await parseKubeconfig(text, 'of this machine')), ...override }
 }
 

@@ -2,12 +2,14 @@
 // answers, and the way to each node's kubelet. Who holds the authority's key is the peer's matter.
 import { X509Certificate } from 'node:crypto'
 import type { KubeletEndpoint } from '../apiserver/kubelets/kubelet-connection.ts'
+import type { CredentialRecords } from '../apiserver/team/credential-records.ts'
 import { keyOf } from '../client/object-cache.ts'
 import type { Informer } from '../client/informer.ts'
 import type { Clock } from '../base/clock.ts'
 import { createPrivateKeyPem } from '../identity/ca.ts'
 import type { KeyedCertificate } from '../identity/ca.ts'
 import { createCsr, validity } from '../identity/certificates.ts'
+import { rootCommandId } from '../identity/credentials.ts'
 import { apiBalancer } from '../objects/api-services.ts'
 import type { Node, Service } from '../objects/generated/core-v1.ts'
 import { internalAddress } from '../objects/node-address.ts'
@@ -22,6 +24,21 @@ export interface ClusterAccessDeps {
   readonly peer: Peer
   readonly clock: Clock
   readonly kubeletPort: number
+}
+
+/** Who asks for an admin kubeconfig, and for what. */
+export interface KubeconfigWish {
+  /** The ID of the caller's credential. Root on a node has none. */
+  readonly through?: string | undefined
+  readonly records?: Pick<CredentialRecords, 'noteCertificate'>
+  readonly renew?: boolean
+  readonly transient?: boolean
+}
+
+/** The ID that the certificate names. Only root gets one that is not listed. */
+function idFor({ through, renew, transient }: KubeconfigWish): string | undefined {
+  if (through === undefined) return transient ? rootCommandId : undefined
+  return renew ? through : undefined
 }
 
 export class ClusterAccess {
@@ -91,12 +108,13 @@ export class ClusterAccess {
   }
 
   /** A kubeconfig for an administrator, good for `server`. Throws SHOAL_NOT_A_MEMBER before the state is here, SHOAL_NO_SIGNER. */
-  async adminKubeconfig(server: string): Promise<string> {
+  async adminKubeconfig(server: string, wish: KubeconfigWish = {}): Promise<string> {
     const { peer } = this.#deps
     const authority = peer.keys.authorities()
     if (authority === undefined) throw notAMember.make({ name: peer.identity.file.name })
     const privateKey = createPrivateKeyPem()
-    const certificate = await peer.signing.administrator(await createCsr(privateKey))
+    const certificate = await peer.signing.administrator(await createCsr(privateKey), idFor(wish))
+    await wish.records?.noteCertificate(certificate, wish.through)
     return kubeconfig({ cluster: peer.identity.file.cluster, server, authority, certificate, privateKey })
   }
 }

@@ -3,11 +3,13 @@ import { createReadStream, createWriteStream, mkdirSync, mkdtempSync, rmSync } f
 import { join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import type { Readable } from 'node:stream'
+import type { ApiServer } from '../apiserver/api-server.ts'
 import type { Clock } from '../base/clock.ts'
 import type { ObjectRanges } from '../base/cluster-network.ts'
 import type { DoctorReport, RemovalView } from '../base/control.ts'
 import { messageOf } from '../base/errors.ts'
 import type { Client } from '../client/client.ts'
+import { mastersGroup } from '../identity/users.ts'
 import { lastPeer } from '../peer/errors.ts'
 import { readHeld } from '../peer/keys/issued.ts'
 import type { OpenImages } from '../images/model/contents.ts'
@@ -58,6 +60,7 @@ export interface MemberParts {
   readonly journal?: Pick<Journal, 'reach'>
   readonly peer: Peer
   readonly access: ClusterAccess
+  readonly api: Pick<ApiServer, 'credentials' | 'transport'>
   readonly client: Client
   readonly clock: Clock
   readonly name: string
@@ -101,9 +104,13 @@ export function memberRoutes(parts: MemberParts): ControlRoutes {
       state: () => Promise.resolve(stateOf(name, 'member', parts.awaitsEdge?.())),
       status: async () => ({ ...statusOf(parts), volumes: await readVolumes(parts) }),
       readyNodes: () => Promise.resolve({ ready: readyNodes(parts) }),
-      kubeconfig: ({ query }) => access.adminKubeconfig(query.server ?? access.sharedApi() ?? `https://${parts.host()}:${parts.apiPort}`),
-      dashboardToken: async ({ body }) => {
-        const { token, expires } = await dashboardToken(parts.client.transport, body.ttlSeconds ?? dashboardTokenSeconds)
+      kubeconfig: ({ query, caller }) => {
+        const server = query.server ?? access.sharedApi() ?? `https://${parts.host()}:${parts.apiPort}`
+        return access.adminKubeconfig(server, { ...query, through: caller?.credential, records: parts.api.credentials })
+      },
+      dashboardToken: async ({ body, caller }) => {
+        const transport = parts.api.transport({ name: 'system:shoal', groups: [mastersGroup], through: caller?.credential })
+        const { token, expires } = await dashboardToken(transport, body.ttlSeconds ?? dashboardTokenSeconds)
         return { token, expires, address: `https://${parts.host()}:${parts.apiPort}` }
       },
       removePeer: ({ argument, query }) => remove(parts, argument, { isForced: query.force, keepsKeys: query['keep-keys'] }),

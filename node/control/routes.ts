@@ -218,7 +218,8 @@ export const controlRoutes = {
     scope: 'node',
     // A peer that is cut off would renew a certificate that the others have revoked.
     needsQuorum: true,
-    query: { server: optionalText },
+    // With `renew` the certificate keeps the caller's ID. A `transient` one is for one command of root, and has none.
+    query: { server: optionalText, renew: queryFlag, transient: queryFlag },
     reveals: 'a new admin certificate',
     answer: value<string>(),
   }),

@@ -2,7 +2,9 @@
 // that is there.
 import { guestLevel } from '../../protocol/base/levels.ts'
 import { isFollower } from '../../protocol/base/roles.ts'
+import type { ApiServer } from '../apiserver/api-server.ts'
 import { delay } from '../base/clock.ts'
+import { parseInvitation } from '../identity/invitation.ts'
 import { noAgreement } from '../peer/errors.ts'
 import { deleteInvitation, invite, listInvitations, manageTimeoutMs } from '../peer/joining/invitations.ts'
 import type { RemovalDeps } from '../peer/joining/removal.ts'
@@ -16,6 +18,8 @@ import { type ControlRoutes } from './control-server.ts'
 
 export interface TrustParts {
   readonly peer: Pick<Peer, 'agreed' | 'identity' | 'keys' | 'role'>
+  /** Records through which credential an invitation was made. */
+  readonly api?: Pick<ApiServer, 'credentials'>
   readonly manage: RemovalDeps
   /** So many machines hold the state. */
   readonly holders?: number
@@ -31,7 +35,7 @@ async function whenGuestsAreKnown({ store, clock }: RemovalDeps): Promise<void> 
 }
 
 /** Routes of `shoal token` and `shoal peer trust`. */
-export function trustRoutes({ peer, manage, holders }: TrustParts): ControlRoutes {
+export function trustRoutes({ peer, api, manage, holders }: TrustParts): ControlRoutes {
   return handling({
     invitations: () =>
       Promise.resolve(
@@ -40,10 +44,14 @@ export function trustRoutes({ peer, manage, holders }: TrustParts): ControlRoute
           hasExpired: Date.parse(one.expires) <= manage.clock.wallMs(),
         })),
       ),
-    invite: async ({ body }) => {
+    invite: async ({ body, caller }) => {
       const { ttlSeconds, uses, role } = body
       if (role === 'guest') await whenGuestsAreKnown(manage)
-      return { invitation: await invite(manage, peer.identity.authority, { lifeMs: ttlSeconds * 1000, uses, role }) }
+      const lifeMs = ttlSeconds * 1000
+      const invitation = await invite(manage, peer.identity.authority, { lifeMs, uses, role })
+      const { id } = parseInvitation(invitation)
+      await api?.credentials.noteIssued(id, manage.clock.wallMs() + lifeMs, caller?.credential)
+      return { invitation }
     },
     deleteInvitation: ({ argument }) => deleteInvitation(manage, argument),
     trustPeer: async ({ argument, body }) => {

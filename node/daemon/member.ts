@@ -26,6 +26,7 @@ import { ClusterAccess } from '../control/cluster-access.ts'
 import { JournalSecrets } from '../undo/journal-secrets.ts'
 import { changeRoutes } from '../control/undo-routes.ts'
 import { overlayRoutes } from '../control/overlay-routes.ts'
+import { peerCredentials } from '../control/peer-credentials.ts'
 import { memberRoutes } from '../control/control-routes.ts'
 import type { ControlRoutes } from '../control/control-server.ts'
 import { commandsOfFollowers } from '../guests/commands.ts'
@@ -91,6 +92,7 @@ export async function runMember(deps: MemberDeps, options: Settings, address: st
       store: shown, agreed: concealing(peer.agreed, dataKey), resources, clock, random, metrics, kubelets: access, logger, mainWaitedMs: mainThreadWait(),
       ids: { uid: () => randomUUID(), suffix: (length) => nameSuffix(random.integer.bind(random), length) },
       tokenKeys: () => peer.keys.tokenVerifiers(), signToken: (keyId, input) => peer.signing.token(keyId, input), proxyCertificate: () => access.frontProxy(), isMember: (certificate) => isMember(store, certificate), judgePerson: judgeOfPeople(store, () => peer.keys.formerAuthorities()),
+      peerCredentials: peerCredentials(store, peer, clock),
       ...nodeTrust(() => peer.peers()),
       images: uploads.answer,
       commands: async (command) => (await import('../control/through-api.ts')).runCommand({ name, routes, logger: logger.child('daemon') }, command),
@@ -176,7 +178,7 @@ export async function runMember(deps: MemberDeps, options: Settings, address: st
   }
   routes = {
     ...memberRoutes({
-      store, peer, access, client, clock, manage, name, apiPort: options.apiPort, host: () => location.host(), archivesDirectory: archivesDirectory(options), leave, journal,
+      store, peer, access, api, client, clock, manage, name, apiPort: options.apiPort, host: () => location.host(), archivesDirectory: archivesDirectory(options), leave, journal,
       ranges: location.network, examineNetwork: (isExamined) => network.examine(isExamined), location, handOverImages: () => imageKeeper.handOver(), holders: options.holders,
       images: uploads.contents,
       survey: async (node, question) => (await copying.station()).holders.survey(node, question),

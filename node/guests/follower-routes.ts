@@ -94,7 +94,7 @@ export function followerRoutes(parts: FollowerParts): ControlRoutes {
         return told === undefined ? ownStatus() : statusThrough(told, ownStatus())
       },
       // Made here, so that it ends if this machine is removed.
-      kubeconfig: ({ query }) => access.adminKubeconfig(query.server ?? access.sharedApi() ?? ownApi()),
+      kubeconfig: ({ query }) => access.adminKubeconfig(query.server ?? access.sharedApi() ?? ownApi(), query),
     }),
     [controlRoutes.dashboardToken.name]: async (call) => {
       const answer = await pass(call)

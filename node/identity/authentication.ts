@@ -3,8 +3,9 @@
 // Source: Kubernetes documentation, "Authenticating" (X509 client certificates, service account tokens, anonymous).
 import type { X509Certificate } from 'node:crypto'
 import type { CertificateNames } from './certificates.ts'
+import { certificateFacts } from './credentials.ts'
 import { tokenIssuer } from './tokens.ts'
-import { anonymousUser, authenticated, credentialFact, nodesGroup } from './users.ts'
+import { anonymousUser, authenticated, nodesGroup } from './users.ts'
 import type { User } from './users.ts'
 
 /** The subject of a client certificate, as far as the TLS layer has verified it. */
@@ -54,8 +55,8 @@ export interface TokenReader {
 }
 
 /** Whom a verified certificate names. */
-export function certificateUser({ commonName, organizations, uid, fingerprint }: ClientCertificate): User {
-  const extra = fingerprint === undefined ? {} : { extra: { [credentialFact]: [`X509SHA256=${fingerprint}`] } }
+export function certificateUser({ commonName, organizations, uid, fingerprint, alternativeNames }: ClientCertificate): User {
+  const extra = fingerprint === undefined ? {} : { extra: certificateFacts(fingerprint, alternativeNames) }
   return authenticated({ name: commonName, groups: organizations, ...(uid === undefined ? {} : { uid }), ...extra })
 }
 

@@ -6,6 +6,7 @@ import { isIP } from 'node:net'
 import { earlierNetwork } from '../base/cluster-network.ts'
 import { apiAddressOf } from '../objects/services/fixed-addresses.ts'
 import { loadX509, serialNumber, signatureAlgorithm, webKeys, type KeyedCertificate } from './ca.ts'
+import { idUrl } from './credentials.ts'
 import { certificateRefused, nodeNameInvalid } from './errors.ts'
 import { adminLifeDays, alwaysMs, backdateMs, certificateLifeDays, nodeNameMaxChars, renewEarliestShare, renewLatestShare } from './limits.ts'
 import { frontProxy, mastersGroup, nodesGroup, uidAttribute } from './users.ts'
@@ -202,8 +203,10 @@ export async function issueNode(authority: Issuer, request: NodeRequest, nowMs: 
 }
 
 /** A certificate for people, which `askedBy` had made: member of the group that may do everything. Throws SHOAL_CERTIFICATE_REFUSED. */
-export function issueClient(authority: Issuer, commonName: string, csr: string, nowMs: number, askedBy?: string): Promise<string> {
-  const request = { commonName, organizations: [mastersGroup], names: askedBy === undefined ? [] : [askedByUrl(askedBy)], days: adminLifeDays, usage: 'client' as const, csr }
+export function issueClient(authority: Issuer, commonName: string, csr: string, nowMs: number, askedBy?: string, id?: string): Promise<string> {
+  const names: AlternativeName[] = askedBy === undefined ? [] : [askedByUrl(askedBy)]
+  if (id !== undefined) names.push({ type: 'url', value: idUrl(id) })
+  const request = { commonName, organizations: [mastersGroup], names, days: adminLifeDays, usage: 'client' as const, csr }
   return issueCertificate(authority, request, nowMs)
 }
 

@@ -16,6 +16,10 @@ export const certificateLifeDays = 90
 /** Life of the administrator's certificate in a kubeconfig; a new kubeconfig is one command away. */
 export const adminLifeDays = 365
 
+/** A command renews that certificate from this age on, and warns in its last days if it cannot. */
+export const adminRenewAfterDays = 90
+export const adminWarnDays = 30
+
 /** Longest life of a service account's token; who asks for more gets this. Programs that never read theirs again live with it for a year. */
 export const tokenMostSeconds = 365 * 24 * 3600
 

@@ -35,6 +35,8 @@ export interface TokenSubject {
   readonly name: string
   readonly uid: string
   readonly bound?: BoundObject
+  /** The ID of the person's credential that asked for the token. */
+  readonly through?: string | undefined
 }
 
 export interface TokensDeps {
@@ -65,6 +67,7 @@ interface Claims {
 }
 
 const accountPrefix = 'system:serviceaccount:'
+const throughClaim = 'shoal.dev/through'
 
 const encoded = (value: object): string => Buffer.from(JSON.stringify(value)).toString('base64url')
 
@@ -126,7 +129,7 @@ export class Tokens {
   /** A new token for `seconds`; undefined until the state has a key, and while nobody can sign. */
   issue(subject: TokenSubject, audiences: readonly string[], seconds: number): Promise<IssuedToken | undefined> {
     const account = { namespace: subject.namespace, ...boundClaims(subject.bound), serviceaccount: { name: subject.name, uid: subject.uid } }
-    return this.#sign({ 'kubernetes.io': account, sub: `${accountPrefix}${subject.namespace}:${subject.name}`, aud: audiences }, seconds)
+    return this.#sign({ 'kubernetes.io': account, sub: `${accountPrefix}${subject.namespace}:${subject.name}`, aud: audiences, [throughClaim]: subject.through }, seconds)
   }
 
   /** A session of somebody who was authenticated otherwise, for the API unless another audience is named; as {@link issue}. */
@@ -203,7 +206,7 @@ function boundClaims(bound: BoundObject | undefined): { readonly [key: string]: 
 function userOf(claims: Claims): User {
   const { subject } = claims
   if ('groups' in subject) return subject
-  const { bound } = subject
+  const { bound, through } = subject
   const extra: { [key: string]: readonly string[] } = { [credentialFact]: [`JTI=${claims.id}`] }
   if (bound?.kind === 'Pod') {
     extra['authentication.kubernetes.io/pod-name'] = [bound.name]
@@ -214,7 +217,7 @@ function userOf(claims: Claims): User {
     extra['authentication.kubernetes.io/node-name'] = [node.name]
     if (node.uid !== undefined) extra['authentication.kubernetes.io/node-uid'] = [node.uid]
   }
-  return { ...serviceAccountUser(subject.namespace, subject.name, subject.uid), extra }
+  return { ...serviceAccountUser(subject.namespace, subject.name, subject.uid), extra, ...(through === undefined ? {} : { through }) }
 }
 
 interface Payload {
@@ -246,7 +249,8 @@ function accountOf(payload: Payload): TokenSubject | undefined {
   const uid = account?.['uid']
   if (typeof namespace !== 'string' || typeof name !== 'string' || typeof uid !== 'string') return undefined
   const bound = boundOf(kubernetes ?? {})
-  return { namespace, name, uid, ...(bound === undefined ? {} : { bound }) }
+  const through = payload[throughClaim]
+  return { namespace, name, uid, ...(bound === undefined ? {} : { bound }), ...(typeof through === 'string' ? { through } : {}) }
 }
 
 function boundOf(claims: { readonly [claim: string]: unknown }): BoundObject | undefined {

@@ -6,11 +6,17 @@ export interface User {
   readonly uid?: string
   readonly groups: readonly string[]
   readonly extra?: { readonly [key: string]: readonly string[] }
+  /** The ID of the credential that asked for this user's token, or that impersonates this user. */
+  readonly through?: string | undefined
 }
 
 export const authenticatedGroup = 'system:authenticated'
 export const unauthenticatedGroup = 'system:unauthenticated'
 export const mastersGroup = 'system:masters'
+/** The user of every admin kubeconfig. */
+export const adminUser = 'shoal-admin'
+/** The user of the tokens from `shoal dashboard` and `shoal token create --dashboard`. */
+export const dashboardUser = 'system:serviceaccount:kube-system:shoal-dashboard'
 /** The built-in controllers write under this name. */
 export const controllersUser = 'system:kube-controller-manager'
 /** API servers have this name towards those that answer groups of the API for them, and vouch for users there. */

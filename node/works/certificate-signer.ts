@@ -1,15 +1,18 @@
 // Signs approved requests for certificates of users of the API (signer `kubernetes.io/kube-apiserver-client`), and clears away what nobody
 // looks at any more, whoever the signer is. A controller from the composition root, because the authority's key is the peers'.
 // Source: Kubernetes documentation, "Certificates and Certificate Signing Requests", Kubernetes signers.
+import type { CredentialRecords } from '../apiserver/team/credential-records.ts'
 import { timestamp } from '../base/clock.ts'
 import { isNotFound } from '../client/errors.ts'
 import { certificateSigningRequests } from '../client/resource-types.ts'
 import type { ControllerFactory } from '../controllers/controller.ts'
 import { settled } from '../controllers/controller.ts'
 import { deleteObject, patchStatus } from '../controllers/writing.ts'
+import { credentialOf } from '../identity/credentials.ts'
 import { certificateRefused } from '../identity/errors.ts'
 import { clientSigner } from '../identity/user-certificates.ts'
 import type { CertificateSigningRequest } from '../objects/generated/certificates-v1.ts'
+import type { Signing } from '../peer/keys/signing.ts'
 
 const hourMs = 3_600_000
 /** The agreed time stands still while nothing is written: what is nearly due is not looked at all the time. */
@@ -30,15 +33,29 @@ export function expiryMs(request: CertificateSigningRequest): number {
   return decision?.lastUpdateTime == null ? Date.parse(request.metadata.creationTimestamp ?? '') + 24 * hourMs : Date.parse(decision.lastUpdateTime) + hourMs
 }
 
+/** `through` is the ID of the credential that made the request. */
+type Sign = (csr: string, seconds: number | undefined, through: string | undefined) => Promise<string>
+
+/** Signs with the cluster's authority, and records through which credential. */
+export function userSigner(signing: Pick<Signing, 'user'>, records: CredentialRecords): Sign {
+  return async (csr, seconds, through) => {
+    if (records.get('revoked-issued', through)) throw certificateRefused.make({ why: 'it was requested with a credential that is revoked' })
+    const certificate = await signing.user(csr, seconds)
+    await records.noteCertificate(certificate, through)
+    return certificate
+  }
+}
+
 /** Makes the controller; `sign` answers the certificate, PEM, or rejects with SHOAL_CERTIFICATE_REFUSED for a request that is none. */
-export function certificateSigner(sign: (csr: string, seconds: number | undefined) => Promise<string>): ControllerFactory {
+export function certificateSigner(sign: Sign): ControllerFactory {
   return ({ client, informers, clock, agreedTimeMs }) => {
     const requests = informers.of(certificateSigningRequests)
 
     async function signed({ spec }: CertificateSigningRequest): Promise<string> {
       const unfit = spec.usages?.filter((usage) => !usages.includes(usage)) ?? []
       if (unfit.length > 0 || spec.usages?.includes('client auth') !== true) throw certificateRefused.make({ why: `a user certificate is for client auth, and not for: ${unfit.join(', ') || 'anything else'}` })
-      return sign(Buffer.from(spec.request, 'base64').toString(), spec.expirationSeconds)
+      const through = credentialOf(spec)
+      return sign(Buffer.from(spec.request, 'base64').toString(), spec.expirationSeconds, through)
     }
 
     async function answer(request: CertificateSigningRequest): Promise<void> {

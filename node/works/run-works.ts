@@ -24,7 +24,7 @@ import { signOfLifeMs } from './limits.ts'
 import { acmeLoader } from './acme-loader.ts'
 import { aggregationController } from './aggregation-controller.ts'
 import { apiServiceController } from './api-service-controller.ts'
-import { certificateSigner } from './certificate-signer.ts'
+import { certificateSigner, userSigner } from './certificate-signer.ts'
 import { dnsLoader } from './dns-loader.ts'
 import { loopFeatures } from './loop-features.ts'
 import { policyStatusController } from './policy-status.ts'
@@ -91,7 +91,7 @@ export async function runWorks(
       more: [
         apiServiceController(apiPort, () => agreedLevel(store)),
         aggregationController,
-        certificateSigner((csr, seconds) => peer.signing.user(csr, seconds)),
+        certificateSigner(userSigner(peer.signing, api.credentials)),
         secretsAnew(store, peer),
         scheduledBackup({
           store,

@@ -3,6 +3,7 @@
 import { type ControlCaller, controlPrefix, type RouteAccess } from '../../base/control.ts'
 import { ApiError } from '../../client/errors.ts'
 import type { ClientCertificate } from '../../identity/authentication.ts'
+import { credentialOf } from '../../identity/credentials.ts'
 import { isAdministrator } from '../../identity/rbac.ts'
 import { mastersGroup } from '../../identity/users.ts'
 import type { Answer, Call } from '../call.ts'
@@ -66,7 +67,7 @@ export async function answerCommand(
   if (route === undefined) throw forbiddenPath(`${call.method} ${path} is not served through the API: run it on a node`)
   if (isFromBrowser(call)) throw forbiddenPath('commands are not accepted from browsers or dashboard sessions')
 
-  const caller = { name: call.user.name, isOwner: isOwner(call, certificate) }
+  const caller = { name: call.user.name, isOwner: isOwner(call, certificate), credential: credentialOf(call.user) }
   await catchUp(rest, route, caller)
   const who = `User ${JSON.stringify(caller.name)}`
   if (route.access !== 'reader' && !isAdministrator(call.user, rest.rbac))

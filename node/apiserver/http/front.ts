@@ -5,6 +5,7 @@ import type { Clock } from '../../base/clock.ts'
 import type { Logger } from '../../base/logger.ts'
 import type { Gauge, Metrics } from '../../base/metrics.ts'
 import { ApiError } from '../../client/errors.ts'
+import { credentialOf } from '../../identity/credentials.ts'
 import type { Tokens } from '../../identity/tokens.ts'
 import type { ReadableNamespaces } from '../../identity/readable-namespaces.ts'
 import type { User } from '../../identity/users.ts'
@@ -27,6 +28,7 @@ import { readIncludeObject, rendered, renderList, renderObject, renderValue } fr
 import type { Rendered, Renderer } from '../bodies/render.ts'
 import { SharedFrames } from '../bodies/shared-frames.ts'
 import type { RequestInfo } from '../request-info.ts'
+import type { NoteUse } from '../team/last-use.ts'
 import { reviewOf } from '../verbs/reviews.ts'
 import { failure, internalError, NotInOldCopy, tooLarge, unauthorized, WarnedRefusal } from '../status.ts'
 import type { Storage } from '../storage.ts'
@@ -54,6 +56,7 @@ export interface FrontDeps {
   readonly tokens: Tokens
   readonly authenticator: Authenticator
   readonly openStreams: OpenStreams
+  readonly noteUse: NoteUse
   readonly auditing: Auditing
   /** Answers at the paths for personal kubeconfigs, providers and the audit log; undefined at all others. */
   readonly teamPaths: (call: Call) => Promise<Answer> | undefined
@@ -167,10 +170,11 @@ export class Front {
     const real = await authenticator.user({ certificate, authorization: sessionAuthorization(headers) }, path)
     trail?.authenticated(real)
     connections.known(connection, real)
+    this.#deps.noteUse(real, certificate, connection)
     if (certificate !== undefined && certificate.isUnverified !== true) this.#requests.known(certificate.expiresMs - clock.wallMs())
     const other = impersonate(real, { headers, query, info }, handler)
     if (other !== undefined) trail?.impersonated(other.user, other.constraint)
-    return { real, user: other?.user ?? real }
+    return { real, user: other === undefined ? real : { ...other.user, through: credentialOf(real) } }
   }
 
   async #guarded(sent: Exchange, served: Served): Promise<number> {

@@ -1,6 +1,7 @@
 // The subresource serviceaccounts/token: a new token for an account, bound to a Pod, Secret or Node if asked.
 // Source: API reference, authentication.k8s.io/v1 TokenRequest.
 import { timestamp } from '../../base/clock.ts'
+import { credentialOf } from '../../identity/credentials.ts'
 import { endlessSeconds, tokenMostSeconds } from '../../identity/limits.ts'
 import { tokenIssuer } from '../../identity/tokens.ts'
 import type { BoundObject, TokenSubject } from '../../identity/tokens.ts'
@@ -48,7 +49,7 @@ async function requestToken({ rest, tokens }: SubresourceDeps, call: Call, targe
   const asked = stringsIn(object, 'spec', 'audiences')
   const audiences = asked.length === 0 ? [tokenIssuer] : asked
   const isProjected = seconds === projectedSeconds && bound?.kind === 'Pod' && asked.length === 0
-  const subject = { namespace, name, uid, ...(bound === undefined ? {} : { bound }) }
+  const subject = { namespace, name, uid, through: credentialOf(call.user), ...(bound === undefined ? {} : { bound }) }
   const issued = await tokens.issue(subject, audiences, isProjected ? tokenMostSeconds : seconds)
   if (issued === undefined) throw serviceUnavailable('no node that holds the key of service account tokens can be reached')
   const shownMs = isProjected ? rest.clock.wallMs() + seconds * 1000 : issued.expiresMs

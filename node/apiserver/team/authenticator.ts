@@ -1,16 +1,18 @@
 // Who makes a request, by all ways that the cluster knows: a certificate, a token that the cluster has signed, the
 // token of a personal kubeconfig, or one of an OpenID provider. It also says when such a credential counts no more.
 // What the user may do is not asked here.
-import type { Clock } from '../../base/clock.ts'
+import { type Clock, timestamp } from '../../base/clock.ts'
 import type { Logger } from '../../base/logger.ts'
 import type { Metrics } from '../../base/metrics.ts'
 import { ApiError } from '../../client/errors.ts'
 import { authenticate, type ClientCertificate, type Credentials } from '../../identity/authentication.ts'
+import { credentialOf } from '../../identity/credentials.ts'
 import { tokenIssuer, type Tokens } from '../../identity/tokens.ts'
 import { anonymousUser, authenticated, issuerFact, type User } from '../../identity/users.ts'
 import { authenticationSetting, kubeconfigFact } from '../../objects/team/settings.ts'
 import { serviceUnavailable, unauthorized } from '../status.ts'
 import type { Storage } from '../storage.ts'
+import { CredentialRecords, revocationOf } from './credential-records.ts'
 import { isPersonalToken, Kubeconfigs, personOf } from './kubeconfigs.ts'
 import type { SignIn } from './sign-in-setting.ts'
 import { StoredSetting, type StoredSettingDeps } from './stored-setting.ts'
@@ -36,12 +38,14 @@ export interface Bearer {
   readonly issuer?: string
 }
 
-const takenBack = 'this kubeconfig was taken back, or has expired'
+const askForAnother = 'ask an administrator for a new one (`shoal user add`)'
+const takenBack = `this kubeconfig was taken back, or has expired; ${askForAnother}`
+const getCertificate = 'for a new admin kubeconfig, run `shoal add HOST` again, or `shoal kubeconfig` as root on a node'
 const cutOff = 'this node reaches no quorum, so it cannot know whether the kubeconfig still counts; ask another node'
 
 /** Whether {@link Authenticator.lapse} can ever say something of this user. */
-export const mayLapse = ({ extra }: User): boolean =>
-  extra !== undefined && (kubeconfigFact in extra || issuerFact in extra)
+export const mayLapse = (user: User): boolean =>
+  credentialOf(user) !== undefined || user.extra?.[issuerFact] !== undefined
 
 /** The user for a session that is made of such a token. It ends if the cluster stops believing the token's provider. */
 export const sessionUserOf = ({ user, issuer }: Bearer): User =>
@@ -49,6 +53,7 @@ export const sessionUserOf = ({ user, issuer }: Bearer): User =>
 
 export class Authenticator {
   readonly kubeconfigs: Kubeconfigs
+  readonly records: CredentialRecords
   readonly #deps: AuthenticatorDeps
   readonly #setting: StoredSetting<SignIn>
   #last: SignIn | undefined
@@ -56,6 +61,7 @@ export class Authenticator {
   constructor(deps: AuthenticatorDeps) {
     this.#deps = deps
     this.kubeconfigs = new Kubeconfigs(deps.storage)
+    this.records = new CredentialRecords(deps.storage, deps.clock)
     this.#setting = new StoredSetting(deps, authenticationSetting.name, async (data) => {
       const { signInOf } = await import('./sign-in-setting.ts')
       return (this.#last = await signInOf(deps, data, this.#last))
@@ -73,7 +79,12 @@ export class Authenticator {
     const outdated = await this.#deps.outdated(credentials.certificate)
     if (outdated !== undefined) throw unauthorized(outdated)
     const user = await authenticate(credentials, this)
-    if (user === undefined) throw unauthorized()
+    if (user === undefined) throw unauthorized(this.#expiry(credentials))
+    // A connection may last longer than the certificate with which it began.
+    const isPersonsCertificate = credentials.certificate?.isUnverified !== true && credentialOf(user) !== undefined
+    const expiry = isPersonsCertificate ? this.#expiry(credentials) : undefined
+    const refusal = revocationOf(this.#deps.storage.store, user) ?? expiry
+    if (refusal !== undefined) throw unauthorized(refusal)
     const openPaths = user === anonymousUser ? (await this.signIn())?.anonymousPaths : undefined
     if (openPaths?.includes(path) === false) throw unauthorized()
     return user
@@ -104,12 +115,20 @@ export class Authenticator {
   }
 
   /** Why what a user came with counts no more, by this peer's copy of the state; undefined if it does. */
-  async lapse({ extra }: User): Promise<string | undefined> {
+  async lapse(user: User): Promise<string | undefined> {
+    const { extra } = user
     const [id] = extra?.[kubeconfigFact] ?? []
     const [issuer] = extra?.[issuerFact] ?? []
     if (id !== undefined && (this.kubeconfigs.byId(id)?.expiresMs ?? 0) <= this.#deps.clock.wallMs()) return takenBack
     const isBelieved = issuer === undefined || (await this.signIn())?.providers.find(issuer) !== undefined
-    return isBelieved ? undefined : 'the cluster no longer believes the provider at which this session began'
+    if (!isBelieved) return 'the cluster no longer believes the provider at which this session began'
+    return revocationOf(this.#deps.storage.store, user)
+  }
+
+  #expiry({ certificate }: Credentials): string | undefined {
+    const expiresMs = certificate?.expiresMs ?? Infinity
+    const hasExpired = expiresMs < this.#deps.clock.wallMs()
+    return hasExpired ? `the client certificate expired at ${timestamp(expiresMs)}; ${getCertificate}` : undefined
   }
 
   async #own(token: string, audiences: readonly string[]): Promise<Bearer | undefined> {
@@ -126,7 +145,9 @@ export class Authenticator {
   async #person(token: string): Promise<Bearer> {
     await this.#catchUp()
     const record = this.kubeconfigs.byToken(token)
-    if (record === undefined || record.expiresMs <= this.#deps.clock.wallMs()) throw unauthorized(takenBack)
+    if (record === undefined) throw unauthorized(takenBack)
+    if (record.expiresMs <= this.#deps.clock.wallMs())
+      throw unauthorized(`this kubeconfig expired at ${timestamp(record.expiresMs)}; ${askForAnother}`)
     return { user: personOf(record), expiresMs: record.expiresMs, audiences: [tokenIssuer], isOwn: false }
   }
 

@@ -1,8 +1,8 @@
-// Answers `shoal user` and `shoal oidc status`: personal kubeconfigs are made, listed and taken back, and providers are
+// Answers `shoal user` and `shoal oidc status`: kubeconfigs are made, listed and taken back, and providers are
 // tried. RBAC has allowed the path before. A kubeconfig can be made in anybody's name, so that takes an administrator
 // of the cluster besides.
 import { servingLevel } from '../../../protocol/base/levels.ts'
-import { timestamp } from '../../base/clock.ts'
+import { credentialOf } from '../../identity/credentials.ts'
 import { isAdministrator } from '../../identity/rbac.ts'
 import { numberIn, stringIn, stringsIn } from '../../objects/access.ts'
 import type { JsonObject } from '../../objects/json.ts'
@@ -11,23 +11,19 @@ import { scopesFor } from '../../platform/openid/provider.ts'
 import { readRaw } from '../bodies/body.ts'
 import type { Answer, Call } from '../call.ts'
 import type { Rest } from '../rest.ts'
-import { badRequest, forbiddenPath, methodNotAllowed, notFound } from '../status.ts'
+import { badRequest, forbiddenPath, methodNotAllowed } from '../status.ts'
 import type { Authenticator } from './authenticator.ts'
 import { clientSecretOf } from './client-secret.ts'
-import type { KubeconfigRecord } from './kubeconfigs.ts'
 import { kubeconfigGroupsMost, kubeconfigsMost, personNameMostChars } from './limits.ts'
 import { requireNewRelease } from './release.ts'
+import { listCredentials, type RevocationDeps, revoke, shownKubeconfig } from './revocation.ts'
 
-export interface TeamDeskDeps {
+export interface TeamDeskDeps extends RevocationDeps {
   readonly rest: Rest
   readonly authenticator: Authenticator
 }
 
 const answerOf = (value: JsonObject, code = 200): Answer => ({ kind: 'value', code, value })
-
-function shown({ id, user, groups, by, madeMs, expiresMs }: KubeconfigRecord): JsonObject {
-  return { id, user, groups, by, made: timestamp(madeMs), expires: timestamp(expiresMs) }
-}
 
 function checkName(name: string, what: string): void {
   const refuse = (why: string): Error =>
@@ -57,31 +53,25 @@ async function addKubeconfig({ rest, authenticator }: TeamDeskDeps, call: Call):
   })
   if (added === undefined)
     throw forbiddenPath(`the cluster has ${kubeconfigsMost} personal kubeconfigs, and takes no more`)
-  return answerOf({ ...shown(added.record), token: added.token }, 201)
+  await authenticator.records.noteIssued(added.record.id, added.record.expiresMs, credentialOf(call.user))
+  return answerOf({ ...shownKubeconfig(added.record), token: added.token }, 201)
 }
 
 /** Answers a request for /shoal/users, or for a path below it. */
 export async function answerUsers(deps: TeamDeskDeps, call: Call): Promise<Answer> {
-  const {
-    rest,
-    authenticator: { kubeconfigs },
-  } = deps
+  const { rest } = deps
+  const caller = credentialOf(call.user)
   const id = call.path.slice(teamPaths.users.length + 1)
   if (call.method === 'GET' && id === '') {
     await rest.storage.fresh()
-    return answerOf({
-      items: kubeconfigs
-        .all()
-        .filter(({ expiresMs }) => expiresMs > rest.clock.wallMs())
-        .map(shown),
-    })
+    return answerOf({ ...listCredentials(deps), current: call.user.through === undefined ? caller : undefined })
   }
   if (call.method !== (id === '' ? 'POST' : 'DELETE')) throw methodNotAllowed()
   if (!isAdministrator(call.user, rest.rbac))
     throw forbiddenPath('only an administrator of the cluster makes personal kubeconfigs and takes them back')
   if (id === '') return addKubeconfig(deps, call)
-  if (!(await kubeconfigs.remove(id))) throw notFound({ group: '', resource: 'kubeconfigs' }, id)
-  return answerOf({ id })
+  await rest.storage.freshForWrite()
+  return answerOf(await revoke(deps, { id, caller, revokesIssued: call.query.get('issued') === 'true' }))
 }
 
 /** Answers /shoal/oidc: each provider, and what this peer finds when it asks for its keys now. */

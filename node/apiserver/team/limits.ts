@@ -15,3 +15,10 @@ export const standingCheckMs = 250
  * back.
  */
 export const cutOffMostMs = 10_000
+
+/** The last use of a credential is written at most this often, and tried this often by a peer that cannot write. */
+export const lastUseEveryMs = 10 * 60_000
+export const lastUseRetryMs = 10_000
+
+/** Each such write deletes up to this many records of expired credentials. */
+export const forgottenAtOnce = 100

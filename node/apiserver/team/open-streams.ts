@@ -16,6 +16,8 @@ export interface OpenStreamsDeps {
 
 interface Open {
   readonly user: User
+  /** Streams with the same key have the same credential, and an administrator may have thousands. */
+  readonly key: string
   readonly end: (why: string) => void
 }
 
@@ -35,7 +37,7 @@ export class OpenStreams {
    */
   guard(user: User, end: Open['end']): (() => void) | undefined {
     if (!mayLapse(user)) return undefined
-    const open = { user, end }
+    const open = { user, key: JSON.stringify(user), end }
     this.#open.add(open)
     this.#timer ??= every(this.#deps.clock, standingCheckMs, () => {
       this.#check().catch((error: unknown) => this.#deps.logger.error('open streams could not be checked', { error }))
@@ -55,9 +57,12 @@ export class OpenStreams {
     const { authenticator, clock, hasQuorum } = this.#deps
     this.#cutOffSinceMs = hasQuorum() ? undefined : (this.#cutOffSinceMs ?? clock.bootMs())
     const isCutOff = clock.bootMs() - (this.#cutOffSinceMs ?? Infinity) >= cutOffMostMs
+    const valid = new Set<string>()
     for (const open of this.#open) {
+      if (valid.has(open.key)) continue
       const isPersonal = open.user.extra?.[kubeconfigFact] !== undefined
       const why = isCutOff && isPersonal ? 'this node reaches no quorum' : await authenticator.lapse(open.user)
+      if (why === undefined) valid.add(open.key)
       if (why === undefined || !this.#open.has(open)) continue
       this.#forget(open)
       open.end(why)

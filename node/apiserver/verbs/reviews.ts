@@ -19,6 +19,7 @@ import type { BodyKind } from '../bodies/body.ts'
 import type { Answer, Call } from '../call.ts'
 import { type Rest, withMetadata } from '../rest.ts'
 import { badRequest, invalid, withWarnings } from '../status.ts'
+import { revocationOf } from '../team/credential-records.ts'
 import { placeInNamespace } from './creating.ts'
 import { claimFields } from './field-managers.ts'
 import { readWriteOptions } from './write-options.ts'
@@ -77,7 +78,8 @@ function withStatus(object: JsonObject, status: JsonObject): JsonObject {
 
 function reviewedUser(object: JsonObject): User {
   const spec = objectIn(object, 'spec')
-  return { name: stringIn(spec, 'user'), groups: stringsIn(spec, 'groups') }
+  const facts = Object.keys(objectIn(spec, 'extra')).map((key) => [key, stringsIn(spec, 'extra', key)])
+  return { name: stringIn(spec, 'user'), groups: stringsIn(spec, 'groups'), extra: Object.fromEntries(facts) }
 }
 
 function access(deps: ReviewDeps, object: JsonObject, user: User, namespace = ''): JsonObject {
@@ -85,6 +87,9 @@ function access(deps: ReviewDeps, object: JsonObject, user: User, namespace = ''
   const errors = accessReviewErrors(object, namespace)
   if (errors.length > 0 || asked === undefined) throw invalid({ group: authorization.group, kind: '' }, '', errors)
   const { fieldSelector, evaluationError } = reviewedSelectors(objectIn(object, 'spec', 'resourceAttributes'))
+  // Kubelets and aggregated servers verify certificates themselves, and learn of a revocation only here.
+  const revocation = revocationOf(deps.rest.storage.store, user)
+  if (revocation !== undefined) return withStatus(object, { allowed: false, denied: true, reason: revocation })
   const decision = decide(user, asked, deps.rest.rbac, deps.nodeView, fieldSelector)
   return withStatus(object, { allowed: decision.allowed, ...(decision.reason === '' ? {} : { reason: decision.reason }), evaluationError })
 }

@@ -8,6 +8,7 @@ import { readYardConfig, yardRuns } from '../machines/yard-process.ts'
 import { ownKubeconfig } from '../merging.ts'
 import type { CliContext } from '../verb.ts'
 import type { TargetFlags } from './flags.ts'
+import { renewIfDue } from './renewal.ts'
 
 /** The kubeconfigs to read; none where only the daemon of this machine is left to ask. */
 export function kubeconfigsOf({ environment, home }: CliContext, flags: TargetFlags): readonly string[] {
@@ -34,7 +35,7 @@ export function serverOverride({ server }: TargetFlags): { readonly server?: str
   })
 }
 
-/** Reads these kubeconfigs as the flags say, and names their cluster if the command changes it. */
+/** Reads these kubeconfigs as the flags say, names their cluster if the command changes it, and renews them if due. */
 export async function readAccess(
   context: CliContext,
   flags: TargetFlags,
@@ -45,5 +46,6 @@ export async function readAccess(
   const found = await readContext(files, wanted)
   const access = { ...found.access, ...override }
   context.nameCluster?.(`${found.name} (${access.server})`)
+  await renewIfDue(context, files, access)
   return access
 }

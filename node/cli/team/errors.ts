@@ -28,6 +28,6 @@ export const noAuditPolicy = defineError<object>({
 
 export const noSuchKubeconfig = defineError<{ readonly name: string }>({
   code: 'SHOAL_NO_SUCH_USER',
-  message: ({ name }) => `no personal kubeconfig has the name or id ${JSON.stringify(name)}`,
+  message: ({ name }) => `no valid kubeconfig has the name or id ${JSON.stringify(name)}`,
   remedy: '`shoal user list` shows the valid kubeconfigs.',
 })

@@ -1,11 +1,11 @@
-// `shoal user`: personal kubeconfigs. The API server makes the token. Its role is bound, by ordinary bindings, to a
+// `shoal user add`: personal kubeconfigs. The API server makes the token. Its role is bound, by ordinary bindings, to a
 // group that only this token is in: so a binding that is left over, or that undo or a restore brings back, gives nobody
 // anything.
 import { durationMs } from '../../base/durations.ts'
 import { ifNotFound } from '../../client/errors.ts'
 import { clusterRoleBindings, clusterRoles, namespaces, roleBindings, roles } from '../../client/resource-types.ts'
 import type { Client } from '../../client/client.ts'
-import { objectsIn, stringIn, stringsIn } from '../../objects/access.ts'
+import { objectsIn, stringIn } from '../../objects/access.ts'
 import type { ClusterRoleBinding, RoleBinding } from '../../objects/generated/rbac-v1.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import {
@@ -16,9 +16,7 @@ import {
 } from '../../objects/team/settings.ts'
 import type { Connection } from '../deploying/connection.ts'
 import { badArgument } from '../errors.ts'
-import { table } from '../table.ts'
-import type { CliContext, JsonFlag } from '../verb.ts'
-import { noSuchKubeconfig } from './errors.ts'
+import type { CliContext } from '../verb.ts'
 import type { UserAddFlags } from './flags.ts'
 import { addressFor, kubeconfigText } from './kubeconfig-text.ts'
 import { askJson, askNewPath } from './settings.ts'
@@ -36,13 +34,15 @@ interface Grant {
   readonly namespace: string | undefined
 }
 
-const idOf = ({ metadata }: Binding): string => metadata.labels?.[idLabel] ?? ''
+/** The ID of a binding's kubeconfig. */
+export const idOf = ({ metadata }: Binding): string => metadata.labels?.[idLabel] ?? ''
 
 async function listKubeconfigs({ transport }: Connection): Promise<readonly JsonObject[]> {
   return objectsIn(await askNewPath(transport, teamPaths.users, 'personal kubeconfigs'), 'items')
 }
 
-async function listBindings(client: Client): Promise<readonly Binding[]> {
+/** The bindings of all personal kubeconfigs. */
+export async function listBindings(client: Client): Promise<readonly Binding[]> {
   const wanted = { labelSelector: idLabel }
   const [everywhere, inNamespaces] = await Promise.all([
     client.resource(clusterRoleBindings).list(wanted),
@@ -52,7 +52,7 @@ async function listBindings(client: Client): Promise<readonly Binding[]> {
 }
 
 /** Deletes the bindings of kubeconfigs that count no more. */
-async function tidyBindings(connection: Connection): Promise<void> {
+export async function tidyBindings(connection: Connection): Promise<void> {
   const { client } = connection
   // In this order: a kubeconfig that somebody makes meanwhile is there before its bindings.
   const bindings = await listBindings(client)
@@ -156,52 +156,4 @@ export async function addUser(
   context.err(
     `${user} has the role ${role} ${placesText(places)} until ${stringIn(made, 'expires')}. \`shoal user revoke ${id}\` takes it back.`,
   )
-}
-
-/** Prints the kubeconfigs that count, with the roles that their bindings give now. */
-export async function listUsers(context: CliContext, connection: Connection, flags: JsonFlag): Promise<void> {
-  const [kubeconfigs, bindings] = await Promise.all([listKubeconfigs(connection), listBindings(connection.client)])
-  const people = kubeconfigs
-    .map((one) => {
-      const own = bindings.filter((binding) => idOf(binding) === one['id'])
-      const given = own.map(({ roleRef, metadata }) => ({ role: roleRef?.name ?? '', namespace: metadata.namespace }))
-      const text = (field: string): string => stringIn(one, field)
-      return {
-        user: text('user'),
-        id: text('id'),
-        roles: given,
-        groups: stringsIn(one, 'groups'),
-        made: text('made'),
-        by: text('by'),
-        expires: text('expires'),
-      }
-    })
-    .toSorted((a, b) => a.user.localeCompare(b.user) || a.made.localeCompare(b.made))
-  if (flags.json === true) return context.out(JSON.stringify(people, null, 2))
-  if (people.length === 0)
-    return context.out('Nobody has a personal kubeconfig. `shoal user add NAME --role view` makes one.')
-  const listed = (items: readonly string[]): string => [...new Set(items)].join(',') || '-'
-  const rows = people.map(({ user, id, roles: given, groups, expires, by }) => [
-    user,
-    id,
-    listed(given.map(({ role }) => role)),
-    listed(given.map(({ namespace }) => namespace ?? '(all)')),
-    listed(groups),
-    expires,
-    by,
-  ])
-  context.out(table([['NAME', 'ID', 'ROLE', 'NAMESPACES', 'GROUPS', 'EXPIRES', 'MADE BY'], ...rows]).join('\n'))
-}
-
-/** Takes back the kubeconfig with this id, or all of the person with this name. */
-export async function revokeUser(context: CliContext, connection: Connection, name: string): Promise<void> {
-  const found = (await listKubeconfigs(connection)).filter((one) => one['user'] === name || one['id'] === name)
-  if (found.length === 0) throw noSuchKubeconfig.make({ name })
-  // That which this command runs with goes last.
-  const isOwn = (one: JsonObject): boolean => connection.access.token?.split('.')[1] === one['id']
-  for (const one of found.toSorted((a, b) => Number(isOwn(a)) - Number(isOwn(b)))) {
-    await revoke(connection, stringIn(one, 'id'))
-    context.out(`The kubeconfig ${stringIn(one, 'id')} of ${stringIn(one, 'user')} is revoked.`)
-  }
-  if (!found.some(isOwn)) await tidyBindings(connection)
 }

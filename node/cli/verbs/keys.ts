@@ -19,6 +19,8 @@ const sayEveryMs = 60_000
 const ownTimeoutMs = 30_000
 const endsKubeconfigs =
   "This cluster's next rotation invalidates all kubeconfigs, so get a new one there afterwards with `shoal kubeconfig`"
+const keptKubeconfigs =
+  'Kubeconfigs stay valid. To end one, find it with `shoal user list` and run `shoal user revoke ID`.'
 
 /** What people have to make anew, one line each. */
 export function madeAnew(
@@ -48,12 +50,14 @@ export async function renewOwn(context: CliContext, flags: TargetFlags, progress
   progress.step(`${await writeOwnKubeconfig(config, sockets(context, flags), ownTimeoutMs)} is made anew`)
 }
 
-/** Says what ends with the present keys. */
-export async function sayMadeAnew(context: CliContext, flags: TargetFlags): Promise<void> {
+/** Says what ends with the present keys. Answers whether kubeconfigs outlive them. */
+export async function sayMadeAnew(context: CliContext, flags: TargetFlags): Promise<boolean> {
   const invitations = await askDaemon(context, flags, controlRoutes.invitations.request())
-  const lines = madeAnew(invitations, await askDaemon(context, flags, controlRoutes.rotation.request()), Date.now())
+  const rotation = await askDaemon(context, flags, controlRoutes.rotation.request())
+  const lines = madeAnew(invitations, rotation, Date.now())
   context.out('The current keys expire five minutes after the new ones are created. You must recreate:')
   for (const line of lines) context.out(`  ${line}`)
+  return rotation.keepsKubeconfigs === true
 }
 
 export const keysRotateVerb = defineVerb({
@@ -66,7 +70,8 @@ export const keysRotateVerb = defineVerb({
     const ask = (): Promise<RotationView> => askDaemon(context, flags, controlRoutes.rotation.request())
     if (isRemote(context, flags) && (await ask()).keepsKubeconfigs !== true)
       requireOwnMachine(context, flags, 'keys rotate', endsKubeconfigs)
-    await sayMadeAnew(context, flags)
+    const keepsKubeconfigs = await sayMadeAnew(context, flags)
+    if (keepsKubeconfigs) context.out(keptKubeconfigs)
     if (!(await confirmed(flags, 'keys rotate', 'keys'))) {
       context.out('Nothing was done.')
       return 1
@@ -97,6 +102,7 @@ export const keysRotateVerb = defineVerb({
         hint: 'the rotation continues when the cluster has a quorum; see `shoal status`',
       })
     progress.step('the old keys are no longer valid')
+    if (keepsKubeconfigs) context.out(keptKubeconfigs)
     return 0
   },
 })

@@ -89,7 +89,7 @@ async function nameClosedRoutes(context: CliContext, flags: TargetFlags): Promis
   try {
     const cluster =
       (await findTarget(context, flags)) ??
-      (await askDaemon(context, flags, controlRoutes.kubeconfig.request({ query: {} })))
+      (await askDaemon(context, flags, controlRoutes.kubeconfig.request({ query: { transient: true } })))
     const lines = await closedRoutesAt(cluster)
     if (lines.length > 0) context.out(['These routes answer 503 in this version:', ...lines].join('\n'))
   } catch (error) {

@@ -17,6 +17,8 @@ export interface AccessQuestion {
   readonly subject: CertificateSubject | undefined
   /** The further names in the same certificate, as Node's TLS gives them: `URI:…, DNS:…`. */
   readonly alternativeNames?: string | undefined
+  /** Its SHA-256. */
+  readonly fingerprint?: string | undefined
   /** The `Authorization` header. */
   readonly authorization: string | undefined
   readonly method: string
@@ -53,7 +55,7 @@ export type ServeCommand = (target: string, exchange: Parameters<ServeCopies>[1]
 /** The values of a field of a subject. */
 export const valuesOf = (field: string | readonly string[] | undefined): readonly string[] => (typeof field === 'string' ? [field] : field ?? [])
 
-/** Whether the holder of the certificate may make all requests: administrators only. */
+/** Whether the holder of the certificate may make all requests, unless it is revoked: administrators only. */
 export const isAllowed = (subject: CertificateSubject | undefined): boolean => valuesOf(subject?.O).includes('system:masters')
 
 /** Whether the certificate is that of a machine. Users' certificates never have this group. */

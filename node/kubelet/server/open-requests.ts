@@ -1,5 +1,5 @@
-// What other machines still have open here: a shell, a log that is followed. Such a request may last for days, and the
-// machine may have been removed meanwhile: so each is weighed again and again, and ended once it would be refused.
+// What callers with a certificate have open here: a shell, a log that is followed. Such a request may last for days,
+// and the certificate may be revoked meanwhile: so each is weighed again and again, and ended once it would be refused.
 import type { Duplex } from 'node:stream'
 import type { Clock, Timer } from '../../base/clock.ts'
 import { reportException } from '../../base/exceptions.ts'

@@ -1,11 +1,12 @@
 // Asks the API who the callers of the kubelet's server are (TokenReview) and what they may do (SubjectAccessReview),
-// and remembers the answers as long as Kubernetes' kubelet does. For administrators and other machines nobody is asked,
-// so that logs and streams do not wait for it: the former are known by their certificates, and who of the latter
-// belongs to the cluster is known here, and looked up for each request. Callers without a name are refused.
+// and remembers the answers as long as Kubernetes' kubelet does, except for credentials that can be revoked. For other
+// machines nobody is asked, so that logs and streams do not wait for it: which of them belong to the cluster is known
+// here, and looked up for each request. Callers without a name are refused.
 import { createHash } from 'node:crypto'
 import type { Clock } from '../../base/clock.ts'
 import type { Client } from '../../client/client.ts'
 import { subjectAccessReviews, tokenReviews } from '../../client/resource-types.ts'
+import { certificateFacts, credentialOf } from '../../identity/credentials.ts'
 import type { UserInfo } from '../../objects/generated/authentication-v1.ts'
 import { kubeconfigFact } from '../../objects/team/settings.ts'
 import { accessAllowedMs, accessAnswers, accessRefusedMs, tokenKnownMs } from '../limits.ts'
@@ -41,19 +42,22 @@ export class ReviewedAccess implements Access {
   async refusal({
     subject,
     alternativeNames,
+    fingerprint = '',
     authorization,
     method,
     kind,
     image,
   }: AccessQuestion): Promise<AccessRefusal | undefined> {
-    if (isAllowed(subject)) return undefined
     if (isMachine(subject)) {
       const [commonName = ''] = valuesOf(subject?.CN)
       const { machineRefusal = () => 'no other machine is known here' } = this.#deps
       const reason = machineRefusal({ commonName, alternativeNames }, kind, image)
       return reason === undefined ? undefined : { httpStatus: 403, reason: `Forbidden (${reason})` }
     }
-    const user = userOf(subject) ?? (await this.#holderOf(authorization))
+    const extra = certificateFacts(fingerprint, alternativeNames)
+    const isRoot = isAllowed(subject) && credentialOf({ extra }) === undefined
+    if (isRoot) return undefined
+    const user = userOf(subject, extra) ?? (await this.#holderOf(authorization))
     if (user === undefined) return { httpStatus: 401, reason: 'Unauthorized' }
     const { verb, subresources } = attributesOf(method, kind)
     for (const subresource of subresources) if (await this.#isGranted(user, verb, subresource)) return undefined
@@ -90,6 +94,7 @@ export class ReviewedAccess implements Access {
     if (known !== undefined) return known
     const { status } = await this.#deps.client.resource(subjectAccessReviews).create({ metadata: {}, spec })
     const isNowGranted = status?.allowed === true
+    if (credentialOf({ groups, extra }) !== undefined) return isNowGranted
     return this.#remember(this.#decisions, question, isNowGranted, isNowGranted ? accessAllowedMs : accessRefusedMs)
   }
 
@@ -109,7 +114,9 @@ export class ReviewedAccess implements Access {
 }
 
 /** Whom a certificate of the cluster's CA names. */
-function userOf(subject: CertificateSubject | undefined): UserInfo | undefined {
+function userOf(subject: CertificateSubject | undefined, extra: UserInfo['extra']): UserInfo | undefined {
   const [username] = valuesOf(subject?.CN)
-  return username === undefined ? undefined : { username, groups: [...valuesOf(subject?.O), 'system:authenticated'] }
+  return username === undefined
+    ? undefined
+    : { username, groups: [...valuesOf(subject?.O), 'system:authenticated'], extra }
 }

@@ -158,11 +158,11 @@ export class KubeletServer {
     const parsed = parseRequest(request.url ?? '/', ClusterClock.of(this.#deps.clock).machine.wallMs())
     if (parsed === undefined) throw kubeletRefused.make({ httpStatus: 404, reason: 'there is nothing at this path' })
     const { method = 'GET', headers: { authorization }, socket } = request
-    const { subject, subjectaltname: alternativeNames } = certificateOf(request)
-    const question = { subject, alternativeNames, authorization, method, kind: parsed.kind, ...('image' in parsed ? { image: parsed.image } : {}) }
+    const { subject, subjectaltname: alternativeNames, fingerprint256: fingerprint } = certificateOf(request)
+    const question = { subject, alternativeNames, fingerprint, authorization, method, kind: parsed.kind, ...('image' in parsed ? { image: parsed.image } : {}) }
     const refusal = await this.#deps.access.refusal(question)
     if (refusal !== undefined) throw kubeletRefused.make(refusal)
-    if (isMachine(subject)) this.#openRequests.add(socket, question)
+    if (subject !== undefined) this.#openRequests.add(socket, question)
     return parsed
   }
 

@@ -7,27 +7,32 @@ import type { PeerId } from '../../../protocol/base/ids.ts'
 import { isUntrustedGuest } from '../../../protocol/base/roles.ts'
 import type { Transaction } from '../../../protocol/message/transaction.ts'
 import { askedBy, certificatesIn } from '../../identity/certificates.ts'
+import { certificateId, fingerprintId, type IssuedRecord } from '../../identity/credentials.ts'
 import type { StateReader, StoredValue } from '../../store/types.ts'
 import { expiredAtOnce, issuedMost } from '../limits.ts'
-import { parseObject, putJson, readPeer, removedKeyOf, type Json } from '../records.ts'
+import { parseObject, putJson, readPeer, removedKeyOf } from '../records.ts'
 
 /** An `IssuedRecord` for each, by its fingerprint. */
 export const issuedPrefix = '/shoal/certificates/'
 
-/** A certificate that still holds. */
-export interface IssuedRecord {
-  readonly user: string
-  /** Milliseconds since 1970. */
-  readonly expiresMs: number
-  /** The peer that had it signed; empty if that is not known. */
-  readonly askedBy: string
-  /** Fingerprint of the authority that signed it. */
-  readonly authority: string
-}
-
 /** SHA-256 of a certificate's bytes, hex. */
 export const fingerprintOf = (certificate: X509Certificate): string =>
   createHash('sha256').update(certificate.raw).digest('hex')
+
+/** The record of a certificate that `authority` has signed for `peer`. */
+export function describeCertificate(
+  certificate: X509Certificate,
+  authority: X509Certificate,
+  peer: PeerId,
+): IssuedRecord {
+  return {
+    id: certificateId(certificate),
+    user: /^CN=(.+)$/m.exec(certificate.subject)?.[1] ?? '',
+    expiresMs: certificate.validToDate.getTime(),
+    askedBy: peer,
+    authority: fingerprintOf(authority),
+  }
+}
 
 /**
  * Notes a certificate (PEM) that was signed for a person a moment ago, and forgets those that have expired, and the
@@ -41,14 +46,8 @@ export function issuedTransaction(
   nowMs: number,
 ): Transaction {
   const certificate = new X509Certificate(certificatePem)
-  const user = /^CN=(.+)$/m.exec(certificate.subject)?.[1] ?? ''
-  const record: IssuedRecord = {
-    user,
-    expiresMs: certificate.validToDate.getTime(),
-    askedBy: peer,
-    authority: fingerprintOf(new X509Certificate(authorityPem)),
-  }
-  const endOf = ({ value }: StoredValue): number => issuedRecord(parseObject(value))?.expiresMs ?? 0
+  const record = describeCertificate(certificate, new X509Certificate(authorityPem), peer)
+  const endOf = (row: StoredValue): number => issuedRecord(row)?.expiresMs ?? 0
   const known = store.range(issuedPrefix).items
   // Who makes one a minute loses the oldest at the next rotation of the keys, not before.
   const surplus =
@@ -69,19 +68,23 @@ export function issuedTransaction(
 export const readIssued = (store: StateReader): readonly IssuedRecord[] =>
   store
     .range(issuedPrefix)
-    .items.map(({ value }) => issuedRecord(parseObject(value)))
+    .items.map(issuedRecord)
     .filter((record) => record !== undefined)
 
-function issuedRecord(value: Json | undefined): IssuedRecord | undefined {
-  const { user, expiresMs, askedBy: peer, authority } = value ?? {}
+function issuedRecord(row: StoredValue | undefined): IssuedRecord | undefined {
+  if (row === undefined) return undefined
+  // Records of 0.2.0 have no ID.
+  const ownId = fingerprintId(row.key.slice(issuedPrefix.length))
+  const { id = ownId, user, expiresMs, askedBy: peer, authority } = parseObject(row.value) ?? {}
   if (
+    typeof id !== 'string' ||
     typeof user !== 'string' ||
     typeof expiresMs !== 'number' ||
     typeof peer !== 'string' ||
     typeof authority !== 'string'
   )
     return undefined
-  return { user, expiresMs, askedBy: peer, authority }
+  return { id, user, expiresMs, askedBy: peer, authority }
 }
 
 /**
@@ -100,6 +103,21 @@ const endsWithKeys = (store: Pick<StateReader, 'get'>, peer: PeerId): boolean =>
 /** All that were noted and hold. */
 export const readHeld = (store: StateReader): readonly IssuedRecord[] =>
   readIssued(store).filter(({ askedBy: peer }) => !isLost(store, peer))
+
+/** Those that were noted, and those of `seen`, that {@link judgeOfPeople} accepts under these authorities (PEM). */
+export function acceptedCertificates(
+  store: StateReader,
+  seen: readonly IssuedRecord[],
+  authorities: Record<'present' | 'former', string>,
+): readonly IssuedRecord[] {
+  const present = certificatesIn(authorities.present).map(fingerprintOf)
+  const former = certificatesIn(authorities.former).map(fingerprintOf)
+  const noted = readIssued(store)
+  return [
+    ...[...seen, ...noted].filter((one) => present.includes(one.authority) && !isLost(store, one.askedBy)),
+    ...noted.filter((one) => former.includes(one.authority) && !endsWithKeys(store, one.askedBy)),
+  ]
+}
 
 /** Those of these authorities (PEM, each) that a person's certificate still needs. */
 export function neededAuthorities(
@@ -147,7 +165,7 @@ export function judgeOfPeople(
     if (peer !== undefined && isLost(store, peer))
       return 'the certificate was made by a machine that was removed; `shoal kubeconfig` makes a new one'
     if (!isFormer(x509)) return undefined
-    const note = issuedRecord(parseObject(store.get(issuedPrefix + fingerprintOf(x509))?.value))
+    const note = issuedRecord(store.get(issuedPrefix + fingerprintOf(x509)))
     if (note !== undefined && !endsWithKeys(store, note.askedBy)) return undefined
     return 'the certificate was signed by keys that were replaced; `shoal kubeconfig` makes a new one'
   }

@@ -19,7 +19,7 @@ import { agreedLevel } from '../writes/feature-levels.ts'
  */
 export type SignQuestion =
   | ({ readonly what: 'node'; readonly index: number; readonly proof?: Json | undefined } & NodeRequest)
-  | { readonly what: 'administrator' | 'front-proxy'; readonly csr: string }
+  | { readonly what: 'administrator' | 'front-proxy'; readonly csr: string; readonly id?: string | undefined }
   | { readonly what: 'user'; readonly csr: string; readonly seconds: number | undefined }
   | { readonly what: 'token'; readonly keyId: string; readonly input: string }
   /** Nothing to sign: by which authorities certificates of the cluster are verified now. */

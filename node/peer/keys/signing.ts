@@ -9,8 +9,10 @@ import type { Clock } from '../../base/clock.ts'
 import type { Logger } from '../../base/logger.ts'
 import type { KeyedCertificate } from '../../identity/ca.ts'
 import { issueClient, issueFrontProxy, issueNode, type NodeRequest } from '../../identity/certificates.ts'
+import { rootCommandId } from '../../identity/credentials.ts'
 import { readUnsigned, signToken } from '../../identity/tokens.ts'
 import { issueUser, requestedUser } from '../../identity/user-certificates.ts'
+import { adminUser } from '../../identity/users.ts'
 import { apiAddressOf } from '../../objects/services/fixed-addresses.ts'
 import type { Refusals } from '../wire/refusals.ts'
 import type { Reply } from '../writes/asking.ts'
@@ -59,9 +61,9 @@ export class Signing {
     return { node: required(node, 'a certificate'), serving: required(serving, 'a certificate') }
   }
 
-  /** A certificate of the group that may do everything. Throws SHOAL_NO_SIGNER. */
-  async administrator(csr: string): Promise<string> {
-    const [certificate] = await this.#must({ what: 'administrator', csr }, ['certificate'])
+  /** A certificate of the group that may do everything, which names `id` unless an older peer signs it. Throws SHOAL_NO_SIGNER. */
+  async administrator(csr: string, id?: string): Promise<string> {
+    const [certificate] = await this.#must({ what: 'administrator', csr, id }, ['certificate'])
     return required(certificate, 'a certificate')
   }
 
@@ -165,7 +167,11 @@ export class Signing {
     const timeless = { ...issuer, omitsStart: agreedLevel(store) >= timeLevel }
     switch (question.what) {
       case 'authorities': return { signed: { authorities: required(keys.authorities(), 'the authorities') } }
-      case 'administrator': return { signed: { certificate: await this.#noted(await issueClient(timeless, 'shoal-admin', question.csr, nowMs, from), issuer, from) } }
+      case 'administrator': {
+        const certificate = await issueClient(timeless, adminUser, question.csr, nowMs, from, question.id)
+        // What is not listed must not outlive a rotation.
+        return { signed: { certificate: question.id === rootCommandId ? certificate : await this.#noted(certificate, issuer, from) } }
+      }
       case 'front-proxy': return { signed: { certificate: await issueFrontProxy(timeless, question.csr, nowMs, from) } }
       case 'user': {
         const certificate = await issueUser(issuer, question.csr, approvedSeconds(store, question.csr) || undefined, nowMs)
@@ -203,10 +209,10 @@ function aboutToken(question: SignQuestion): { readonly account?: string; readon
 }
 
 function readQuestion(value: Json | undefined): SignQuestion | undefined {
-  const { what, index, peer, name, nodeCsr, servingCsr, csr, keyId, input } = value ?? {}
+  const { what, index, peer, name, nodeCsr, servingCsr, csr, keyId, input, id } = value ?? {}
   if (what === 'authorities') return { what }
   if (what === 'token') return typeof keyId === 'string' && typeof input === 'string' ? { what, keyId, input } : undefined
-  if (what === 'administrator' || what === 'front-proxy') return typeof csr === 'string' ? { what, csr } : undefined
+  if (what === 'administrator' || what === 'front-proxy') return typeof csr === 'string' ? { what, csr, id: typeof id === 'string' ? id : undefined } : undefined
   if (what === 'user') return typeof csr === 'string' ? { what, csr, seconds: typeof value?.['seconds'] === 'number' ? value['seconds'] : undefined } : undefined
   if (what !== 'node' || typeof index !== 'number' || typeof peer !== 'string' || typeof name !== 'string') return undefined
   if (typeof nodeCsr !== 'string' || typeof servingCsr !== 'string') return undefined

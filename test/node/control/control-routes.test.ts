@@ -4,6 +4,8 @@ import { createReadStream, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { mock } from 'node:test'
+import { Storage } from '../../../node/apiserver/storage.ts'
+import { CredentialRecords } from '../../../node/apiserver/team/credential-records.ts'
 import { silentLogger } from '../../../node/base/logger.ts'
 import type { ClusterStatus } from '../../../node/base/control.ts'
 import { createClient } from '../../../node/client/client.ts'
@@ -48,7 +50,8 @@ describe('control / control routes / member', () => {
     api.put('/api/v1/nodes', { metadata: { name: 'bee' }, status: { conditions: [{ type: 'Ready', status: 'Unknown' }] } } as never)
     informers.start()
     await informers.whenSynced()
-    parts = { store, peer, access, client, clock, manage: { store, clock, commit: peer.agreed.commit.bind(peer.agreed), voters: () => peer.voters() }, name: 'ant', host: () => '192.0.2.1', apiPort: 6443, archivesDirectory: join(tmpdir(), `shoal-routes-${process.pid}`), leave: () => Promise.resolve(void left++) }
+    const credentials = new CredentialRecords(new Storage({ store, agreed: peer.agreed, clock }), clock)
+    parts = { store, peer, access, api: { credentials, transport: () => api }, client, clock, manage: { store, clock, commit: peer.agreed.commit.bind(peer.agreed), voters: () => peer.voters() }, name: 'ant', host: () => '192.0.2.1', apiPort: 6443, archivesDirectory: join(tmpdir(), `shoal-routes-${process.pid}`), leave: () => Promise.resolve(void left++) }
     routes = memberRoutes(parts)
   })
   after(async () => {

@@ -55,7 +55,7 @@ export interface HttpAnswer {
 }
 
 /** The state of a real peer, to be served in place of the fixture's own. */
-type PeerState = Pick<ApiServerDeps, 'store' | 'agreed'>
+type PeerState = Pick<ApiServerDeps, 'store' | 'agreed' | 'peerCredentials'>
 
 export class ApiFixture {
   readonly agreed = new SingleAgreed(systemClock())

@@ -12,6 +12,7 @@ import { SharedObjects } from '../../../../node/client/shared-objects.ts'
 import { ClusterAccess } from '../../../../node/control/cluster-access.ts'
 import { memberRoutes } from '../../../../node/control/control-routes.ts'
 import type { ControlRoutes } from '../../../../node/control/control-server.ts'
+import { peerCredentials } from '../../../../node/control/peer-credentials.ts'
 import { changeRoutes } from '../../../../node/control/undo-routes.ts'
 import { monitorOf } from '../../../../node/notify/of-peer.ts'
 import { concealing, revealed, revealing } from '../../../../node/peer/keys/secrets-at-rest.ts'
@@ -62,6 +63,7 @@ export class NodeBench {
     this.api = await ApiFixture.start(this.access, undefined, undefined, undefined, name, {
       store: revealing(store, this.#dataKey, this.#earlierKey),
       agreed: concealing(peer.agreed, this.#dataKey),
+      peerCredentials: peerCredentials(store, peer, clock),
     })
     this.#cleanUp.defer(() => this.api.stop())
     this.client = createClient(this.api.transport())
@@ -139,6 +141,7 @@ export class NodeBench {
         store,
         peer,
         access,
+        api: api.server,
         client,
         clock,
         manage: { store, clock, commit: peer.commit.bind(peer), voters: () => peer.voters() },

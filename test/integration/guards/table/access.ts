@@ -142,6 +142,16 @@ export const accessGuards: readonly Guard<NodeBench>[] = [
     },
   },
   {
+    command: 'user revoke',
+    args: 'shoal-admin --issued',
+    role,
+    effect: 'revokes admin kubeconfigs',
+    arrange: async ({ users }) => {
+      await users.shoal('kubeconfig')
+      return async () => !(await users.shoal('user list')).includes('shoal-admin')
+    },
+  },
+  {
     command: 'oidc remove',
     role,
     effect: "ends the sessions of a provider's users",

@@ -118,7 +118,8 @@ describe('apiserver / commands / gate', function () {
     const ann = await person('ann', '--role', 'cluster-admin')
     deepEqual(await reachedBy(ann), forAdministrators)
     const { text } = await bench.api.http('DELETE', '/shoal/control/peers/a%20b', ann)
-    deepEqual(JSON.parse(text), { name: 'ann', isOwner: false, argument: 'a b', secret: 'sesame' })
+    const credential = /^ann +(\w+)/m.exec(await bench.shoal('user', 'list'))?.[1]
+    deepEqual(JSON.parse(text), { name: 'ann', isOwner: false, credential, argument: 'a b', secret: 'sesame' })
     await bench.shoal('user', 'revoke', 'ann')
     deepEqual(await reachedBy(ann, 401), [])
   })

@@ -1,7 +1,7 @@
 // A personal kubeconfig, and a session made of it or at a provider, count only as long as the cluster says so.
 import { deepEqual, equal, ok, rejects } from 'node:assert/strict'
 import { Storage } from '../../../../node/apiserver/storage.ts'
-import { Authenticator, sessionUserOf } from '../../../../node/apiserver/team/authenticator.ts'
+import { Authenticator, mayLapse, sessionUserOf } from '../../../../node/apiserver/team/authenticator.ts'
 import { silentLogger } from '../../../../node/base/logger.ts'
 import { noMetrics } from '../../../../node/base/metrics.ts'
 import { createTokenKey } from '../../../../node/identity/ca.ts'
@@ -72,13 +72,13 @@ describe('apiserver / team / authenticator', () => {
       keys: () => [key],
       sign: async (_keyId, input) => signToken(key.privateKey, input),
       random: { uid: () => 'id' },
-      uidOf: () => undefined,
+      uidOf: () => 'uid',
     })
     authenticator = new Authenticator({
       tokens,
       clock,
       storage: new Storage({ store: agreed.store, agreed, clock }),
-      outdated: async (certificate) => certificate && 'its machine was removed',
+      outdated: async (certificate) => (certificate?.commonName === 'a' ? 'its machine was removed' : undefined),
       release: () => '1.36',
       logger: silentLogger,
       metrics: noMetrics,
@@ -126,6 +126,37 @@ describe('apiserver / team / authenticator', () => {
       ),
       /its machine was removed/,
     )
+  })
+
+  describe('with a certificate', () => {
+    const id = '0123456789ab'
+    const showing = (more: object = {}, authorization?: string): Promise<User> => {
+      const admin = { commonName: 'admin', organizations: [], fingerprint: `${id}cdef`, expiresMs: clock.wallMs() }
+      return authenticator.user({ certificate: { ...admin, ...more }, authorization }, '/api')
+    }
+
+    it('takes it without a quorum, unless it is known to be revoked', async () => {
+      const session = await tokens.issueSession(await showing(), 60)
+      const account = { namespace: 'shop', name: 'robot', uid: 'uid' }
+      const issued = await tokens.issue({ ...account, through: id }, [tokenIssuer], 60)
+      const unrelated = await tokens.issue(account, [tokenIssuer], 60)
+      await authenticator.records.revoke(id, true)
+      agreed.hasMajority = false
+      equal((await showing({ fingerprint: 'ff' })).name, 'admin')
+      await rejects(showing(), /was revoked/)
+      await rejects(showing({ fingerprint: 'ff', alternativeNames: `URI:shoal://credential/${id}` }), /was revoked/)
+      for (const one of [session, issued])
+        await rejects(authenticator.verify(one?.token ?? '', [tokenIssuer]), /was revoked/)
+      equal(mayLapse(await userOf(unrelated?.token)), false)
+    })
+
+    it('calls it expired, also on an open connection, unless a node or a valid token comes with it', async () => {
+      const expired = { expiresMs: clock.wallMs() - 1 }
+      const unverified = { ...expired, commonName: '', isUnverified: true }
+      for (const one of [expired, unverified]) await rejects(showing(one), /certificate expired at/)
+      equal((await showing({ ...expired, organizations: ['system:nodes'] })).name, 'admin')
+      equal((await showing(unverified, `Bearer ${(await addKubeconfig()).token}`)).name, 'ann')
+    })
   })
 
   it('keeps anonymous requests to the paths that are open', async () => {

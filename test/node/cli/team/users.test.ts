@@ -64,10 +64,10 @@ describe('cli / team / users', () => {
     await bench.shoal('user', 'revoke', 'ann')
     deepEqual(await bench.whoIs(narrow.token), {
       status: 401,
-      message: 'this kubeconfig was taken back, or has expired',
+      message: 'this kubeconfig was taken back, or has expired; ask an administrator for a new one (`shoal user add`)',
     })
     doesNotMatch((await bench.api.http('GET', `${rbac}/rolebindings`)).text, /shoal:kubeconfig/)
-    match(await bench.refusal('user', 'revoke', 'ann'), /no personal kubeconfig/)
+    match(await bench.refusal('user', 'revoke', 'ann'), /no valid kubeconfig/)
   })
 
   it('the state has no token, and a binding that comes back gives nobody anything', async () => {
@@ -134,6 +134,7 @@ describe('cli / team / users', () => {
   it('ends by itself', async () => {
     const made: JsonObject = JSON.parse((await bench.send('POST', '/shoal/users', { user: 'dan', seconds: 1 })).text)
     await eventually('its end', async () => (await bench.whoIs(stringIn(made, 'token')))['status'] === 401)
+    match(stringIn(await bench.whoIs(stringIn(made, 'token')), 'message'), /expired at .*shoal user add/)
     doesNotMatch(await bench.shoal('user', 'list'), /dan/)
   })
 

@@ -102,6 +102,15 @@ describe('kubelet / server / reviewed access', () => {
     deepEqual([await refusal(person), await refusal(person)], [undefined, undefined])
     equal(asked.filter((question) => question === 'whose is personal').length, 2)
   })
+  it("asks each time about a certificate, which may have been revoked, unless it is of root's command", async () => {
+    const admin = { subject: { CN: 'shoal-admin', O: 'system:masters' }, fingerprint: 'AB:CD' }
+    equal(await refusal(admin), undefined)
+    allowed = []
+    const alternativeNames = 'URI:shoal://credential/root'
+    equal(await refusal({ ...admin, alternativeNames }), undefined)
+    for (const other of [admin, { subject: { CN: 'jane' }, alternativeNames }])
+      equal((await refusal(other))?.slice(0, 3), '403')
+  })
   it('is content with either of two rights', async () => {
     equal(await refusal({ ...holder, kind: 'pods' }), undefined)
     equal(
