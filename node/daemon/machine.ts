@@ -35,6 +35,7 @@ import { withDurableImages } from '../kubelet/runtime/durable-images.ts'
 import { atClusterTime } from '../kubelet/runtime/runtime-times.ts'
 import type { ServeCommand } from '../kubelet/server/access.ts'
 import type { Kubelet, ServerCertificates } from '../kubelet/types.ts'
+import { addressAnnotations, withClientsFeature } from '../network/clients/node-report.ts'
 import { Network } from '../network/network.ts'
 import { repairCniFiles } from '../network/overlay/cni-repair.ts'
 import type { Pod } from '../objects/generated/core-v1.ts'
@@ -273,10 +274,10 @@ export async function runMachine(
       networkReady: () => network.ready(),
       place: () => location.nodePlace(),
       isShuttingDown: () => shutdown.isUnderWay,
-      annotations: () => programs.annotations,
+      annotations: () => ({ ...programs.annotations, ...addressAnnotations() }),
       amendNode: (status, old) => {
         const disk = peer.agreed.disks.of(peer.peerId)
-        return withMachineState(status, old, {
+        return withMachineState(withClientsFeature(status), old, {
           isShuttingDown: shutdown.isUnderWay,
           fullDisk: disk && diskWords(name, disk),
           nowMs: clock.wallMs(),

@@ -15,6 +15,7 @@ import type { Informers } from '../client/informers.ts'
 import { nodes, pods, services } from '../client/resource-types.ts'
 import { slicesByService } from '../client/slices-by-service.ts'
 import { listeningPorts, socketsAt } from '../platform/kernel/listening-ports.ts'
+import { ClientAddresses } from './clients/keeper.ts'
 import { FollowedZone } from './dns/followed-zone.ts'
 import { fencedPods } from '../objects/pods/fence.ts'
 import { familyOf, podNetworkIpv6 } from '../objects/services/ip-families.ts'
@@ -94,6 +95,7 @@ export class Network implements Startable {
   readonly #rehearsal: RehearsalFilter
   #driver: NftDriver | undefined
   #proxy: Proxy | undefined
+  #clients: ClientAddresses | undefined
   #zone: FollowedZone | undefined
   #healthPorts: HealthPorts | undefined
   #edge: EdgeProcess | undefined
@@ -114,7 +116,7 @@ export class Network implements Startable {
     this.#backend = deps.backend ?? new VxlanBackend()
     this.#overlay = new Overlay({ nodes: deps.informers.of(nodes), backend: this.#backend, clock: deps.clock, logger: deps.logger, ready: ({ name }) => this.#begin(name) }, options)
     this.#rehearsal = new RehearsalFilter(deps)
-    this.#policies = new PolicyEnforcer(deps, options.nodeName, () => this.#overlay.podCidrs())
+    this.#policies = new PolicyEnforcer(deps, options.nodeName, () => this.#overlay.podCidrs(), options.clusterCidr)
   }
 
   /** Whether Pods can be wired and Services be reached. */
@@ -187,6 +189,8 @@ export class Network implements Startable {
     this.#endings.push(onRulesetChange(this.#deps, () => this.#checkRules()))
     await this.#proxy.start()
     await this.#policies.start()
+    this.#clients = new ClientAddresses(this.#deps, { nodeName: this.#options.nodeName, ranges: families, podMtu: this.#overlay.podMtu() })
+    this.#clients.start()
     this.#endings.push(this.#rehearsal.follow())
     this.#inForce.resolve()
     this.#healthPorts = new HealthPorts(this.#deps, this.#options.nodeName)
@@ -307,10 +311,12 @@ export class Network implements Startable {
       ...this.#endings.splice(0),
       () => this.#entrances?.stop(this.#stopped && this.#deps.isTrustedMember?.() === true),
       () => this.#healthPorts?.stop(),
+      () => this.#clients?.stop(),
       () => this.#proxy?.stop(),
     ], this.#deps.logger)
     this.#entrances = undefined
     this.#healthPorts = undefined
+    this.#clients = undefined
     this.#proxy = undefined
     this.#zone = undefined
   }

@@ -70,6 +70,7 @@ const portsOfMachines: ReadonlyMap<number, string> = new Map([
   [6443, 'the API'],
   [7447, 'peers'],
   [7448, 'peers'],
+  [7449, 'peers'],
   [8472, 'VXLAN'],
   [10_250, 'the kubelet'],
 ])

@@ -61,6 +61,7 @@ function nodeOutline(node: Node): Node {
     status: {
       addresses: status?.addresses,
       daemonEndpoints: status?.daemonEndpoints,
+      declaredFeatures: status?.declaredFeatures,
       nodeInfo: status?.nodeInfo,
       conditions: status?.conditions?.map(conditionOutline),
       images,

@@ -2,6 +2,7 @@
 import type { PublishedPort } from '../../deploy/convert/types.ts'
 import type { Cause } from '../../why/answer.ts'
 import type { Certificate } from '../../why/certificate.ts'
+import type { Audience } from './audience.ts'
 
 /** A host that the project serves. */
 export interface Site {
@@ -13,12 +14,17 @@ export interface Site {
   readonly refusals?: readonly string[]
   /** What is wrong with its DNS records. Undefined if they are not Shoal's concern. */
   readonly dns?: readonly Cause[] | 'pending' | undefined
+  /** Undefined if it has no limit. */
+  readonly audience?: Audience | undefined
+  /** Where clients in the LAN must connect, if it is limited to its site. */
+  readonly lanAddress?: string | undefined
 }
 
 /** A published port with the number and the address that it has got. */
 export interface OpenedPort extends PublishedPort {
   /** What a peer has said that could not open it. */
   readonly refusal?: string | undefined
+  readonly audience?: Audience
 }
 
 /** What the cluster says of the ways into a project. */
@@ -59,12 +65,32 @@ function dnsNotes({ host, dns = [] }: Site): readonly string[] {
   return dns.map(({ cause, remedy }) => `${cause}. ${remedy}`)
 }
 
+function audienceNote(subject: string, audience: Audience | undefined): readonly string[] {
+  if (audience === undefined) return []
+  return [`${audience.isWarning ? 'warning: ' : ''}${subject} open to ${audience.text}.`]
+}
+
+/** Ports of a service that the same clients reach share a line. */
+function portAudiences(ports: readonly OpenedPort[]): readonly string[] {
+  const groups = Map.groupBy(ports, ({ service, audience }) => `${service} ${audience?.text}`)
+  return [...groups.values()].flatMap((group) => {
+    const numbers = group.map(({ port, protocol }) => (protocol === 'tcp' ? port : `${port}/${protocol}`)).join(', ')
+    const subject = group.length === 1 ? `port ${numbers} is` : `ports ${numbers} are`
+    return audienceNote(`${group[0]?.service}: ${subject}`, group[0]?.audience)
+  })
+}
+
+function hostAudience({ host, audience, lanAddress, isNew }: Site): readonly string[] {
+  const dns = isNew && lanAddress !== undefined ? [`In the LAN, ${host} must resolve to ${lanAddress}.`] : []
+  return [...audienceNote(`${host} is`, audience), ...dns]
+}
+
 /** What the user has to know or to do before the addresses work. */
 export function notesOf({ sites, hasAccount, peers, ports }: Entrances): readonly string[] {
   // Where a certificate was tried, that has shown where the name leads.
   const untried = sites.filter(({ isNew, certificate }) => isNew && certificate.state === 'none')
   const names = untried
-    .filter((site) => site.dns === undefined)
+    .filter((site) => site.dns === undefined && site.lanAddress === undefined)
     .map(({ host }) => host)
     .join(' and ')
   const dns =
@@ -77,7 +103,16 @@ export function notesOf({ sites, hasAccount, peers, ports }: Entrances): readonl
     refusal === undefined ? [] : [`warning: ${service}: ${refusal}`],
   )
   const unserved = sites.flatMap((site) => (site.refusals ?? []).map((text) => `warning: ${site.host}: ${text}`))
-  return [...refusals, ...unserved, ...sites.flatMap(dnsNotes), ...sites.flatMap(certificateNotes), ...dns, ...https]
+  const audiences = [...portAudiences(ports), ...sites.flatMap(hostAudience)]
+  return [
+    ...audiences,
+    ...refusals,
+    ...unserved,
+    ...sites.flatMap(dnsNotes),
+    ...sites.flatMap(certificateNotes),
+    ...dns,
+    ...https,
+  ]
 }
 
 const urlOf = ({ host, certificate: { state } }: Site): string =>

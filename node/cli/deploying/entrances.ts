@@ -2,15 +2,17 @@
 // certificates. Of what lies outside the project's namespace it uses as much as the user may read.
 import { ifNotFound, ifOutOfReach } from '../../client/errors.ts'
 import { nodes, pods, services } from '../../client/resource-types.ts'
+import { objectName } from '../../deploy/convert/names.ts'
 import { type Conversion, type ProjectObject, type PublishedPort, serviceLabel } from '../../deploy/convert/types.ts'
 import { hostsOf } from '../../deploy/rollout/kinds.ts'
 import { pause } from '../../deploy/rollout/session.ts'
 import { accountName, acmeLabel, acmeNamespace } from '../../acme/model/account.ts'
 import { whyLeftAlone } from '../../acme/model/wanted.ts'
-import type { Node } from '../../objects/generated/core-v1.ts'
+import type { Node, Pod } from '../../objects/generated/core-v1.ts'
 import type { ObjectMeta } from '../../objects/generated/meta-v1.ts'
 import { outerAddress, readyAddresses } from '../../objects/node-address.ts'
 import { isPodActive, isPodReady } from '../../objects/pods/lifecycle.ts'
+import { allowsSite } from '../../objects/services/allowed-clients.ts'
 import { portRefusals } from '../../objects/services/taken-ports.ts'
 import { domainOf, scopeAnnotation } from '../../public-dns/model/status.ts'
 import { ingressCertificate } from '../../why/ingress.ts'
@@ -21,6 +23,7 @@ import { ifThere, type World } from '../../why/world.ts'
 import { eventsOf } from '../pod-words.ts'
 import { explained } from '../why/reading.ts'
 import type { Entrances, OpenedPort, Site } from './addresses.ts'
+import { audienceOf, hostAudienceOf, lanAddressOf, type Placement } from './audience.ts'
 import type { Connection } from './connection.ts'
 
 /** An order that takes longer goes on without the command. */
@@ -99,28 +102,61 @@ async function refusalOf(
         .then(() => message, ifNotFound(undefined))
 }
 
+/** Where a service runs, with its active Pods. */
+type PlacementOf = (service: string) => Placement & { readonly pods: readonly Pod[] }
+
+async function readPlacement(
+  { client }: Connection,
+  conversion: Conversion,
+  all: readonly Node[],
+): Promise<PlacementOf> {
+  const { items } = await client.resource(pods).list({ namespace: conversion.namespace })
+  return (service) => {
+    const own = items.filter((pod) => isPodActive(pod) && pod.metadata.labels?.[serviceLabel] === objectName(service))
+    const running = all.filter(({ metadata }) => own.some(({ spec }) => spec?.nodeName === metadata.name))
+    return { all, running, pods: own }
+  }
+}
+
+function withAudience(site: Site, { hosts, objects }: Conversion, placementOf: PlacementOf): Site {
+  const served = hosts.find(({ host }) => host === site.host)
+  const ingress = objects.find(({ kind, metadata }) => kind === 'Ingress' && metadata.name === served?.ingress)
+  if (served === undefined || ingress === undefined) return site
+  const placement = placementOf(served.service)
+  const lanAddress = allowsSite(ingress.metadata) ? lanAddressOf(placement.running[0]) : undefined
+  return { ...site, lanAddress, audience: hostAudienceOf(ingress.metadata, placement) }
+}
+
 async function locate(
   connection: Connection,
-  { namespace, workloads }: Conversion,
-  machines: readonly Node[],
+  { namespace }: Conversion,
+  placement: ReturnType<PlacementOf>,
   published: PublishedPort,
 ): Promise<OpenedPort> {
   const { client } = connection
+  const machines = placement.all
   if (published.through === undefined) {
-    const name = workloads.find(({ service }) => service === published.service)?.name
-    const { items } = await client.resource(pods).list({ namespace, labelSelector: `${serviceLabel}=${name}` })
-    const pod = items.filter(isPodActive).find(isPodReady)
+    const pod = placement.pods.find(isPodReady)
     const refusal = pod && (await refusalOf(connection, pod.metadata, published))
     const machine = machines.find(({ metadata }) => metadata.name === pod?.spec?.nodeName)
-    return { ...published, address: published.address ?? outerAddress(machine), refusal }
+    const audience = audienceOf(published, undefined, placement)
+    return { ...published, address: published.address ?? outerAddress(machine), refusal, audience }
   }
-  const { metadata, spec, status } = await client.resource(services).get(published.through, namespace)
+  const service = await client.resource(services).get(published.through, namespace)
+  const { metadata, spec, status } = service
   const opened = spec?.ports?.find(
     ({ port, protocol }) => port === published.target && protocol?.toLowerCase() === published.protocol,
   )
-  const address = status?.loadBalancer?.ingress?.[0]?.ip ?? readyAddresses(machines)[0]
+  const inLan = allowsSite(metadata) ? lanAddressOf(placement.running[0]) : undefined
+  const address = status?.loadBalancer?.ingress?.[0]?.ip ?? inLan ?? readyAddresses(machines)[0]
   const refusal = await refusalOf(connection, metadata, published)
-  return { ...published, address: published.address ?? address, port: published.port ?? opened?.nodePort, refusal }
+  return {
+    ...published,
+    address: published.address ?? address,
+    port: published.port ?? opened?.nodePort,
+    refusal,
+    audience: audienceOf(published, service, placement),
+  }
 }
 
 /** `before`: the project's objects before the deployment. `signal` ends the wait. */
@@ -135,8 +171,11 @@ export async function readEntrances(
     .resource(nodes)
     .list()
     .catch(ifOutOfReach({ items: [] }))
+  const placementOf = await readPlacement(connection, conversion, machines)
   const ports = await Promise.all(
-    conversion.ports.map((published) => locate(connection, conversion, machines, published)),
+    conversion.ports.map((published) => locate(connection, conversion, placementOf(published.service), published)),
   )
-  return { ...(await awaitSites(connection, conversion, before, signal)), peers: readyAddresses(machines), ports }
+  const found = await awaitSites(connection, conversion, before, signal)
+  const sites = found.sites.map((site) => withAudience(site, conversion, placementOf))
+  return { ...found, sites, peers: readyAddresses(machines), ports }
 }

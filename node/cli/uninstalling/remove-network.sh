@@ -35,6 +35,9 @@ close_iptables() {
 
 close_firewalld() {
   firewall-cmd --state > /dev/null 2>&1 || return 0
+  if firewall-cmd --quiet --zone=trusted --query-interface=shoal.in; then
+    firewall-cmd --quiet --zone=trusted --remove-interface=shoal.in
+  fi
   for range in $pod_ranges $guarded_ranges; do
     firewall-cmd --quiet --zone=trusted --query-source="$range" || continue
     firewall-cmd --quiet --zone=trusted --remove-source="$range"
@@ -45,6 +48,8 @@ remove_routes() {
   for family in -4 -6; do
     ip $family rule show 2> /dev/null | sed -nE 's/^90:\s+from all (to \S+ lookup main suppress_prefixlength 0).*/\1/p' |
       xargs -r -L 1 ip $family rule del priority 90
+    ip $family rule show 2> /dev/null | sed -nE 's/ \[detached\]//; s/^89:\s+(.* (lookup 7449|iif shoal\.in blackhole)).*/\1/p' |
+      xargs -r -L 1 ip $family rule del priority 89
   done
   for range in $guarded_ranges; do ip route del unreachable "$range" metric 4096; done
   for address in $dns_addresses; do ip address flush dev lo to "$address"; done
@@ -52,7 +57,7 @@ remove_routes() {
 
 remove_devices() {
   ip -o link show master shoal0 2> /dev/null | sed -nE 's/.* link-netns (cni-[0-9a-f-]+).*/\1/p' | xargs -r -n 1 ip netns delete
-  for device in shoal0 shoal.vx shoal.wg; do
+  for device in shoal0 shoal.in shoal.vx shoal.wg; do
     if ip link show $device > /dev/null 2>&1; then ip link delete $device; fi
   done
 }

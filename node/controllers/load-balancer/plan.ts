@@ -6,7 +6,7 @@ import type { Service } from '../../objects/generated/core-v1.ts'
 import type { AddressPool } from '../../objects/services/address-pool.ts'
 import { familiesOf, type Family, familyOf } from '../../objects/services/ip-families.ts'
 import { isOwnBalancer } from '../../objects/services/load-balancer.ts'
-import { isOnPeers } from '../../objects/services/on-peers.ts'
+import { needsNoAddress } from '../../objects/services/on-peers.ts'
 
 /** What is to be done about one Service. */
 export type BalancerPlan =
@@ -30,7 +30,7 @@ const inOrder = (pools: readonly AddressPool[]): readonly AddressPool[] =>
 export function planBalancer(service: Service, pools: readonly AddressPool[], taken: ReadonlyMap<string, string>): BalancerPlan {
   const has = addressesOf(service)
   const { type, loadBalancerClass, loadBalancerIP: wanted } = service.spec ?? {}
-  if (type !== 'LoadBalancer' || isOnPeers(service)) return has.length > 0 ? { kind: 'release', kept: [] } : { kind: 'nothing' }
+  if (type !== 'LoadBalancer' || needsNoAddress(service)) return has.length > 0 ? { kind: 'release', kept: [] } : { kind: 'nothing' }
   if (!isOwnBalancer(type, loadBalancerClass) || service.metadata.deletionTimestamp !== undefined) return { kind: 'nothing' }
   const families = familiesOf(service)
   const ours = has.filter((address) => families.includes(familyOf(address)))

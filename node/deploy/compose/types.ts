@@ -87,6 +87,14 @@ export interface ExposedPort {
   readonly protocol: Protocol
 }
 
+/** `x-shoal.allow`: the only clients that may connect. */
+export interface Allowed {
+  /** The LAN of the site in which the service runs. */
+  readonly site: boolean
+  /** In CIDR notation. */
+  readonly ranges: readonly string[]
+}
+
 /** One port of `ports`; a range gives several. */
 export interface Port extends ExposedPort, Written {
   /** Undefined: any free one. */
@@ -94,6 +102,8 @@ export interface Port extends ExposedPort, Written {
   /** Undefined: every address. */
   readonly hostIp: string | undefined
   readonly mode: 'ingress' | 'host'
+  /** Its own limit, or else that of its service. Undefined: everybody may connect. */
+  readonly allow?: Allowed | undefined
 }
 
 /** An entry of a service's `volumes` or `tmpfs`. */
@@ -220,6 +230,8 @@ export interface Service extends Written {
   /** Those of EXPOSE in its Dockerfile. */
   readonly imagePorts: readonly ExposedPort[]
   readonly site: Site | undefined
+  /** Who may reach its hosts. Undefined: everybody. */
+  readonly allow?: Allowed | undefined
   /** The keys of its networks; empty if `networkMode` is set. */
   readonly networks: readonly string[]
   readonly networkMode: 'host' | 'none' | undefined

@@ -30,6 +30,7 @@ import { ingressesTold, ingressRetryMs, selectionListedMs } from '../../network/
 import { movedServices, type ServingInput } from '../../network/proxy/model.ts'
 import { Surroundings } from '../../network/proxy/surroundings.ts'
 import { type Narrowing, Selection } from '../../network/selection.ts'
+import { siteRangesCheck, withSiteRanges } from './annotated/site-ranges.ts'
 import { endpointNews } from './endpoints.ts'
 import { gatewayParts } from './gateway-model.ts'
 import { isolatedTable } from './isolated-table.ts'
@@ -90,6 +91,7 @@ export class Ingress {
   /** The proxy serves an earlier daemon's table, because the first one of this daemon waits for Secrets. */
   #keepsEarlierTable = false
   #isTableDue = false
+  #haveSitesChanged: ((now: ServingInput) => boolean) | undefined
   /** Services whose backends may be others than the proxy knows. */
   readonly #moved = new Set<string>()
   #isTelling = false
@@ -180,6 +182,7 @@ export class Ingress {
     queueMicrotask(() => {
       this.#isTelling = false
       if (this.#stopped) return
+      this.#isTableDue ||= this.#haveSitesChanged?.(this.#surroundings.now()) === true
       const hasTable = this.#isTableDue && this.#tellTable()
       if (!hasTable) this.#tellEndpoints()
       this.#isTableDue = false
@@ -322,12 +325,14 @@ export class Ingress {
       ingressClasses: informers.of(ingressClasses).cache.list(),
       ...this.#gatewayObjects.snapshot(),
     } as const
+    this.#haveSitesChanged = siteRangesCheck(all.ingresses, world)
     return isolatedTable(all, (some) => {
       const wanted = { ...all, ...some }
       const claimsNow = (): HostClaims => hostClaims({ ...wanted, secret: world.secret })
       const claims = some === all ? (this.#claims ??= claimsNow()) : claimsNow()
       const acme = this.#deps.acme({ ...wanted, secret: world.secret, claims })
-      const table = routeTable({ ...world, claims, acme, ingresses: wanted.ingresses, classes: wanted.ingressClasses })
+      const served = wanted.ingresses.map((ingress) => withSiteRanges(ingress, world))
+      const table = routeTable({ ...world, claims, acme, ingresses: served, classes: wanted.ingressClasses })
       const parts = gatewayParts({ ...world, ...wanted, claims })
       const certificates = ownCertificates([...table.certificates, ...acme.certificates, ...parts?.certificates ?? []], claims)
       const ofGateways = parts === undefined ? {} : { gateways: parts.gateways, streams: [...table.streams ?? [], ...parts.streams] }

@@ -6,6 +6,7 @@ import { messageOf } from '../../base/errors.ts'
 import type { Logger } from '../../base/logger.ts'
 import { runCommand } from '../../platform/processes.ts'
 import type { CommandResult } from '../../platform/standing-shells.ts'
+import { clientsDevice } from '../clients/rules.ts'
 import { commandFailed } from '../errors.ts'
 import { commandTimeoutMs } from '../limits.ts'
 import { transact } from '../nft.ts'
@@ -110,7 +111,10 @@ export class Firewall {
     const { stdout } = await runCommand('nft', ['list', 'table', 'inet', 'firewalld'], { timeoutMs: commandTimeoutMs })
     const missing = this.#podNetworks.filter((network) => !stdout.includes(` saddr ${network} `))
     for (const network of missing) await run('firewall-cmd', ['--quiet', '--zone=trusted', `--add-source=${network}`])
-    return missing.length > 0
+    // Clients that come through another node have their own addresses.
+    const lacksDevice = !stdout.includes(`"${clientsDevice}"`)
+    if (lacksDevice) await run('firewall-cmd', ['--quiet', '--zone=trusted', `--change-interface=${clientsDevice}`])
+    return missing.length > 0 || lacksDevice
   }
 }
 

@@ -3,6 +3,7 @@
 // those that drop.
 // Sources: nft(8), "Chains"; ufw-framework(8); firewalld's tables as `nft list ruleset` shows them.
 import type { Family } from '../../objects/services/ip-families.ts'
+import { clientsPort } from '../clients/rules.ts'
 import { effectiveRules, isClosed, type Rule, type Table } from './chains.ts'
 
 export type Hook = 'input' | 'forward'
@@ -66,6 +67,14 @@ function forwarded({ family, clusterCidr, serviceCidr }: OpeningContext): readon
   ]
 }
 
+/** The packets of external clients that other nodes pass on. */
+const wrapped: Opening = {
+  family: 'IPv4',
+  hook: 'input',
+  matches: ['iifname "shoal*"', `udp dport ${clientsPort}`],
+  options: ['-i', 'shoal+', '-p', 'udp', '-m', 'udp', '--dport', String(clientsPort)],
+}
+
 /** What Pods need: to send and be sent packets, and to ask this machine for names. */
 export function openings(context: OpeningContext, bridge: string): readonly Opening[] {
   const { family, dnsAddress } = context
@@ -81,7 +90,7 @@ export function openings(context: OpeningContext, bridge: string): readonly Open
             options: ['-d', `${dnsAddress}/32`, '-i', bridge],
           },
         ]
-  return [...forwarded(context), ...names]
+  return [...forwarded(context), ...names, ...(family === 'IPv4' ? [wrapped] : [])]
 }
 
 /**

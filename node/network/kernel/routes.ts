@@ -9,8 +9,11 @@ import { commandTimeoutMs } from '../limits.ts'
 /** Ahead of the rules of Tailscale (from 5210) and those that cloud images add for a second interface (from 100). */
 const rulePriority = 90
 
-/** The priorities of the rules that every kernel has. */
-const builtInPriorities: ReadonlySet<number> = new Set([0, 32_766, 32_767])
+/** Of the rules for the packets of external clients (../clients/device.ts), which must come before those. */
+export const clientsRulePriority = rulePriority - 1
+
+/** The priorities of the rules that every node has. */
+const builtInPriorities: ReadonlySet<number> = new Set([0, clientsRulePriority, 32_766, 32_767])
 
 /** How many IPv4 routes of this metric lead to the device. Starts no program, so it can be called often. */
 export function countRoutes(device: string, metric = 0): number {

@@ -16,7 +16,7 @@ import { namespaces, networkPolicies, pods } from '../../client/resource-types.t
 import type { Namespace, Pod } from '../../objects/generated/core-v1.ts'
 import type { NetworkPolicy } from '../../objects/generated/networking-v1.ts'
 import { hasIsolatedLabel } from '../../objects/services/isolated.ts'
-import { familyOf } from '../../objects/services/ip-families.ts'
+import { type Family, familyOf, podNetworkIpv6 } from '../../objects/services/ip-families.ts'
 import { runCommand } from '../../platform/processes.ts'
 import { commandTimeoutMs, promptPolicyPods, retryDelayMs, rulesCheckEveryMs, selectionListedMs } from '../limits.ts'
 import { objection } from '../nft.ts'
@@ -47,6 +47,7 @@ export class PolicyEnforcer {
   readonly #deps: EnforcerDeps
   readonly #self: string
   readonly #podCidrs: () => readonly string[]
+  readonly #clusterCidrs: Record<Family, string | undefined>
   readonly #policies: Informer<NetworkPolicy>
   readonly #ownPods: Informer<Pod>
   readonly #namedPods: Selection<Pod>
@@ -69,10 +70,11 @@ export class PolicyEnforcer {
   readonly #stopping = new AbortController()
 
   /** `podCidrs`: those of this machine, one a family; empty until the Pod network is set up. */
-  constructor(deps: EnforcerDeps, self: string, podCidrs: () => readonly string[]) {
+  constructor(deps: EnforcerDeps, self: string, podCidrs: () => readonly string[], clusterCidr?: string) {
     this.#deps = deps
     this.#self = self
     this.#podCidrs = podCidrs
+    this.#clusterCidrs = { IPv4: clusterCidr, IPv6: podNetworkIpv6 }
     this.#policies = deps.informers.of(networkPolicies)
     this.#namespaces = deps.informers.of(namespaces)
     this.#ownPods = deps.informers.of(pods, `spec.nodeName=${self}`)
@@ -191,7 +193,7 @@ export class PolicyEnforcer {
   }
 
   #rulesOf(isolated: readonly Isolation[], bridgeMac: string): string {
-    return policyRules(isolated, this.#podCidrs().map((podCidr) => ({ family: familyOf(podCidr), podCidr, bridgeMac })), this.#shown)
+    return policyRules(isolated, this.#podCidrs().map((podCidr) => ({ family: familyOf(podCidr), podCidr, clusterCidr: this.#clusterCidrs[familyOf(podCidr)], bridgeMac })), this.#shown)
   }
 
   async #load(): Promise<void> {

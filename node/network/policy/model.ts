@@ -6,6 +6,7 @@ import { addressNumber, addressRange, contains, plainAddress, plainNetwork } fro
 import type { Namespace, Pod } from '../../objects/generated/core-v1.ts'
 import type { IPBlock, NetworkPolicy, NetworkPolicyPeer, NetworkPolicyPort } from '../../objects/generated/networking-v1.ts'
 import { sameJson } from '../../objects/pods/fnv.ts'
+import { excludePodsAnnotation } from '../../objects/services/allowed-clients.ts'
 import { isolatedLabel } from '../../objects/services/isolated.ts'
 import { selects } from '../../objects/pods/label-match.ts'
 import { isPodTerminal } from '../../objects/pods/lifecycle.ts'
@@ -30,7 +31,7 @@ export type Direction = 'in' | 'out'
 export type Peers =
   | { readonly kind: 'all' }
   | { readonly kind: 'addresses'; readonly addresses: readonly string[] }
-  | { readonly kind: 'network'; readonly cidr: string; readonly except: readonly string[] }
+  | { readonly kind: 'network'; readonly cidr: string; readonly except: readonly string[]; readonly excludesPods?: true }
 
 export interface Allowance {
   readonly peers: Peers
@@ -110,9 +111,10 @@ function allowances(policy: NetworkPolicy, direction: Direction, one: Placed, ch
   const rules = direction === 'in'
     ? (policy.spec?.ingress ?? []).map(({ from, ports }) => ({ peers: from ?? [], ports: ports ?? [] }))
     : (policy.spec?.egress ?? []).map(({ to, ports }) => ({ peers: to ?? [], ports: ports ?? [] }))
+  const excludesPods = policy.metadata.annotations?.[excludePodsAnnotation] === 'true'
   return rules.flatMap(({ peers, ports }) => {
     const others = choices.of(peers.filter((peer) => peer.ipBlock === undefined), policy.metadata.namespace ?? '')
-    const networks = peers.flatMap(({ ipBlock }) => (ipBlock === undefined ? [] : networkPeers(ipBlock)))
+    const networks = peers.flatMap(({ ipBlock }) => (ipBlock === undefined ? [] : networkPeers(ipBlock, excludesPods)))
     const everybody: readonly Peers[] = peers.length === 0 ? [{ kind: 'all' }] : networks
     // Whose port a name means: that of the Pod that is connected to.
     if (direction === 'in') return withPorts([...everybody, ...others.peers], rangesOf(ports, [one.pod]))
@@ -188,9 +190,9 @@ class Choices {
   }
 }
 
-function networkPeers({ cidr: text, except = [] }: IPBlock): readonly Peers[] {
+function networkPeers({ cidr: text, except = [] }: IPBlock, excludesPods: boolean): readonly Peers[] {
   const cidr = plainNetwork(text)
-  return cidr === undefined ? [] : [{ kind: 'network', cidr, except: except.flatMap((one) => plainNetwork(one) ?? []) }]
+  return cidr === undefined ? [] : [{ kind: 'network', cidr, except: except.flatMap((one) => plainNetwork(one) ?? []), ...(excludesPods ? { excludesPods } : {}) }]
 }
 
 const addressPeers = (pods: readonly Placed[]): readonly Peers[] => (pods.length === 0 ? [] : [{ kind: 'addresses', addresses: pods.flatMap(({ addresses }) => addresses).sort() }])

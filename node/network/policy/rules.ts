@@ -4,6 +4,7 @@
 // Source: nft(8); Kubernetes documentation, "Network Policies": traffic of a Pod's own node is always allowed.
 import { familyOf, type Family } from '../../objects/services/ip-families.ts'
 import type { Isolation, Peers, PortRange } from './model.ts'
+import { sourceMatches } from './sources.ts'
 
 export const policyTable = 'shoal_policy'
 
@@ -13,6 +14,8 @@ const words = { IPv4: { ip: 'ip', type: 'ipv4_addr' }, IPv6: { ip: 'ip6', type: 
 export interface PolicyContext {
   readonly family: Family
   readonly podCidr: string
+  /** The range of all Pods; by default there are none but this machine's. */
+  readonly clusterCidr?: string | undefined
   /** Hardware address of the bridge on which they sit. */
   readonly bridgeMac: string
 }
@@ -41,7 +44,7 @@ function nameOf(sets: Map<string, string>, kind: keyof typeof traits, elements: 
   return name
 }
 
-function peerMatches(peers: Peers, family: Family, side: 'saddr' | 'daddr', sets: Map<string, string>): readonly string[] {
+function peerMatches(peers: Peers, { family, podCidr, clusterCidr = podCidr }: PolicyContext, side: 'saddr' | 'daddr', sets: Map<string, string>): readonly string[] {
   const { ip } = words[family]
   switch (peers.kind) {
     case 'all': return ['']
@@ -49,7 +52,8 @@ function peerMatches(peers: Peers, family: Family, side: 'saddr' | 'daddr', sets
       if (familyOf(peers.cidr) !== family) return []
       const except = peers.except.filter(isOf(family))
       // A set takes any number of them; the kernel refuses a rule that asks for more than some sixty.
-      return [`${ip} ${side} ${peers.cidr}${except.length === 0 ? '' : ` ${ip} ${side} != @${nameOf(sets, 'except', except)}`}`]
+      const inBlock = `${ip} ${side} ${peers.cidr}${except.length === 0 ? '' : ` ${ip} ${side} != @${nameOf(sets, 'except', except)}`}`
+      return side === 'saddr' ? sourceMatches(peers, inBlock, clusterCidr) : [inBlock]
     }
     case 'addresses': {
       const addresses = peers.addresses.filter(isOf(family))
@@ -65,16 +69,17 @@ function peerMatches(peers: Peers, family: Family, side: 'saddr' | 'daddr', sets
 export function policyRules(isolated: readonly Isolation[], contexts: readonly PolicyContext[], shown = false): string {
   const old = ['ip', 'ip6', 'bridge'].map((family) => `add table ${family} ${policyTable}\ndelete table ${family} ${policyTable}`)
   if (isolated.length === 0) return old.join('\n')
-  return [...old, ...contexts.map((context) => routedTable(isolated, context.family)), ...(shown ? [] : [bridgeTable(isolated, contexts)])].join('\n')
+  return [...old, ...contexts.map((context) => routedTable(isolated, context)), ...(shown ? [] : [bridgeTable(isolated, contexts)])].join('\n')
 }
 
-function routedTable(isolated: readonly Isolation[], family: Family): string {
+function routedTable(isolated: readonly Isolation[], context: PolicyContext): string {
+  const { family } = context
   const { ip, type } = words[family]
   const sets = new Map<string, string>()
   // Many Pods share one list of thousands of addresses.
   const written = { saddr: new Map<Peers, readonly string[]>(), daddr: new Map<Peers, readonly string[]>() }
   const matchesOf = (peers: Peers, side: 'saddr' | 'daddr'): readonly string[] => {
-    const matches = written[side].get(peers) ?? peerMatches(peers, family, side, sets)
+    const matches = written[side].get(peers) ?? peerMatches(peers, context, side, sets)
     written[side].set(peers, matches)
     return matches
   }

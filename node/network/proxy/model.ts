@@ -6,6 +6,7 @@ import type { Service, ServicePort } from '../../objects/generated/core-v1.ts'
 import type { Endpoint, EndpointSlice } from '../../objects/generated/discovery-v1.ts'
 import type { MemberView } from '../../base/views.ts'
 import { addressRange, addressText, plainAddress } from '../../objects/address-ranges.ts'
+import { allowsSite, siteRanges, type SiteView } from '../../objects/services/allowed-clients.ts'
 import { endpointsIn, hasOtherProxy, headlessLabel } from '../../objects/services/endpoints.ts'
 import { servesEveryPort } from '../../objects/services/every-port.ts'
 import { familiesOf, type Family, familyOf } from '../../objects/services/ip-families.ts'
@@ -67,6 +68,8 @@ export interface ProxyInput {
   readonly zone?: string | undefined
   /** Node name by node address, for endpoints that name no node. */
   readonly nodeByAddress: ReadonlyMap<string, string>
+  /** Without it, a Service that admits its site admits only its source ranges. */
+  readonly nodeOf?: SiteView['nodeOf']
   readonly hostPorts: readonly HostPortRule[]
   /** Ports of this machine that lead to a Service, each with its `namespace/name` (peer-ports.ts). */
   readonly peerPorts?: ReadonlyMap<string, string> | undefined
@@ -170,7 +173,7 @@ function choose(all: readonly Candidate[], out: Suspension, here: Here): readonl
 }
 
 /** What the backends of a Service depend on. */
-export type ServingInput = Pick<ProxyInput, 'slicesOf' | 'members' | 'self' | 'zone' | 'nodeByAddress'>
+export type ServingInput = Pick<ProxyInput, 'slicesOf' | 'members' | 'self' | 'zone' | 'nodeByAddress' | 'nodeOf'>
 
 /** Where a connection to a port of the Service may go now, from anywhere in the cluster: what Ingress shares with the proxy. */
 export function servingBackends(service: Service, port: ServicePort, input: ServingInput): readonly Backend[] {
@@ -195,9 +198,10 @@ export function movedServices(keys: Iterable<string>, before: ServingInput, afte
 }
 
 /** Networks of the family that lie in no other of them, since nft takes no overlapping ones; undefined when everybody may come. */
-function sourcesOf(service: Service, family: Family): readonly string[] | undefined {
-  const texts = sourceRangesOf(service)
-  if (texts.length === 0) return undefined
+function sourcesOf(service: Service, family: Family, slices: readonly EndpointSlice[], view: SiteView): readonly string[] | undefined {
+  const hasSite = allowsSite(service.metadata)
+  const texts = [...sourceRangesOf(service), ...(hasSite ? siteRanges(slices, view) : [])]
+  if (texts.length === 0 && !hasSite) return undefined
   const ranges = texts.filter((text) => familyOf(text) === family).flatMap((text) => addressRange(text) ?? [])
   const widest = ranges.filter((range, at) => !ranges.some((other, i) => i !== at && other.first <= range.first && range.last <= other.last && (i < at || other.first !== range.first || other.last !== range.last)))
   if (widest.some(({ first, last }) => last - first + 1n === (family === 'IPv4' ? 1n << 32n : 1n << 128n))) return undefined
@@ -216,6 +220,7 @@ function rulesOf(service: Service, port: ServicePort, family: Family, input: Pro
   const outer = isLocal ? choose(local, out, input) : everywhere
   const protocol = protocolOf(port.protocol)
   const stickySeconds = spec?.sessionAffinity === 'ClientIP' ? spec.sessionAffinityConfig?.clientIP?.timeoutSeconds ?? defaultStickySeconds : undefined
+  const sources = sourcesOf(service, family, slices, input)
   const rules: Rule[] = []
   // The policy keeps the addresses of clients outside. Those inside would find a peer without an endpoint closed for no reason.
   const fromOutside = (rule: Omit<Rule, 'backends' | 'stickySeconds'>): void => {
@@ -229,11 +234,11 @@ function rulesOf(service: Service, port: ServicePort, family: Family, input: Pro
   for (const ingress of service.status?.loadBalancer?.ingress ?? []) {
     // With `Proxy` the balancer sends to node ports or Pods itself, and wants to see all traffic.
     const address = addressOf(ingress.ip, family)
-    if (address !== undefined && ingress.ipMode !== 'Proxy') fromOutside({ frontend: { address, protocol, port: port.port }, sources: sourcesOf(service, family) })
+    if (address !== undefined && ingress.ipMode !== 'Proxy') fromOutside({ frontend: { address, protocol, port: port.port }, sources })
   }
   const onNode = family === 'IPv4' ? 'node' : 'node6'
   if (port.nodePort !== undefined && port.nodePort > 0) fromOutside({ frontend: { address: onNode, protocol, port: port.nodePort } })
-  if (input.peerPorts?.get(peerPortKey(port.port, protocol)) === key) fromOutside({ frontend: { address: onNode, protocol, port: port.port } })
+  if (input.peerPorts?.get(peerPortKey(port.port, protocol)) === key) fromOutside({ frontend: { address: onNode, protocol, port: port.port }, sources })
   return rules
 }
 
@@ -289,8 +294,8 @@ export class ProxyModel implements Iterable<Rule> {
   /** In the order in which the Services came. */
   readonly #known = new Map<string, { readonly service: Service; readonly rules: readonly Rule[] }>()
   #hostPorts: readonly Rule[] = []
-  /** Services whose rules could not be made; each update tries them again. */
-  readonly #failed = new Set<string>()
+  /** Each update makes the rules of these Services again: they could not be made, or depend on where the Nodes are. */
+  readonly #unsettled = new Set<string>()
   #before: ProxyInput | undefined
 
   /**
@@ -302,7 +307,7 @@ export class ProxyModel implements Iterable<Rule> {
     const due = this.#untouchedButDue(input)
     for (const { key, service } of touched) due.set(key, service)
     this.#before = input
-    this.#failed.clear()
+    this.#unsettled.clear()
     const changes = [...due].map(([owner, service]): OwnerChange => {
       const gone = this.#known.get(owner)?.rules ?? []
       const come = service === undefined ? [] : this.#rulesOf(owner, service, input, out)
@@ -330,7 +335,7 @@ export class ProxyModel implements Iterable<Rule> {
   #rulesOf(key: string, service: Service, input: ProxyInput, out: Suspension): readonly Rule[] {
     const site = { loop: 'service proxy', object: service }
     const rules = isolated(site, () => serviceRules(service, input, out), undefined)
-    if (rules === undefined) this.#failed.add(key)
+    if (rules === undefined || allowsSite(service.metadata)) this.#unsettled.add(key)
     return rules ?? []
   }
 
@@ -338,6 +343,6 @@ export class ProxyModel implements Iterable<Rule> {
     const before = this.#before
     if (before === undefined) return new Map(input.services.map((service) => [`${service.metadata.namespace ?? ''}/${service.metadata.name ?? ''}`, service]))
     const keys = [...movedServices(this.#known.keys(), before, input), ...newPortOwners(before.peerPorts, input.peerPorts)]
-    return new Map([...keys, ...this.#failed].map((key) => [key, this.#known.get(key)?.service]))
+    return new Map([...keys, ...this.#unsettled].map((key) => [key, this.#known.get(key)?.service]))
   }
 }

@@ -7,6 +7,8 @@
 import { required } from '../../../protocol/base/assert.ts'
 import { fnv32a } from '../../objects/pods/fnv.ts'
 import { type Family, familyOf } from '../../objects/services/ip-families.ts'
+import { clientsDevice, marks } from '../clients/rules.ts'
+import { standInRules } from '../clients/stand-in.ts'
 import { affinityClients, affinitySeenSeconds, elementsPerCommand, exactSlots, mostSlots } from '../limits.ts'
 import { type Backend, everyPort, type Frontend, type Protocol, type Rule } from './model.ts'
 
@@ -42,6 +44,7 @@ const maps = [
   'node_ports', 'inside_node_ports', 'node_endpoints', 'node_sticky_slots', 'node_sticky_endpoints',
   'every_port', 'every_endpoints', 'refused_addresses',
   'refused', 'refused_ports', 'limited', 'admitted_tcp', 'admitted_udp', 'admitted_sctp', 'fenced', 'selves',
+  'node_limited', 'node_admitted_tcp', 'node_admitted_udp', 'node_admitted_sctp',
 ] as const
 
 /**
@@ -140,8 +143,10 @@ export const changedRules = (rules: ReadonlyMap<string, Rule>, others: ReadonlyM
 type Put = (map: (typeof maps)[number], key: string, value: string) => void
 
 function putSources(put: Put, frontend: Frontend, sources: readonly string[] | undefined): void {
-  if (sources !== undefined) put('limited', matchOf(frontend), '')
-  for (const source of sources ?? []) put(`admitted_${frontend.protocol}`, `${frontend.address} . ${frontend.port} . ${source}`, '')
+  const prefix = isOnNode(frontend) ? 'node_' : ''
+  const place = isOnNode(frontend) ? frontend.port : `${frontend.address} . ${frontend.port}`
+  if (sources !== undefined) put(`${prefix}limited`, matchOf(frontend), '')
+  for (const source of sources ?? []) put(`${prefix}admitted_${frontend.protocol}`, `${place} . ${source}`, '')
 }
 
 /** `ping` goes where TCP goes: people try a name with it. */
@@ -233,7 +238,9 @@ export function wholeTable(context: RulesContext, elements: Elements): string {
   const { ip, type, loopback } = words[context.family]
   // The key of a note about a client; see chainRules.
   const client = (frontend: string): string => (context.family === 'IPv4' ? `ipv4_addr . ${frontend}` : 'mark')
-  // Clients outside are masqueraded on their way to Pods elsewhere and to other machines, but not on that to containers of Docker,
+  const standIn = standInRules(context)
+  // Clients outside keep their address if ../clients/rules.ts takes their connection. Otherwise those of the Internet get a stand-in.
+  // The others are masqueraded on their way to Pods elsewhere and to other machines, but not on that to containers of Docker,
   // which has given the packets their address itself: those see who asks.
   // This machine's Pods are masqueraded on every interface that is not Shoal's: no other network has a route back to them.
   // Another machine's Pod at a node port is masqueraded if the endpoint is elsewhere, or the answer would bypass us.
@@ -266,6 +273,8 @@ table ${ip} ${tableName} {
   set refused_ports { type inet_proto . inet_service; }
   set limited { type ${type} . inet_proto . inet_service; }
 ${protocols.map((protocol) => `  set admitted_${protocol} { type ${type} . inet_service . ${type}; flags interval; }`).join('\n')}
+  set node_limited { type inet_proto . inet_service; }
+${protocols.map((protocol) => `  set node_admitted_${protocol} { type inet_service . ${type}; flags interval; }`).join('\n')}
   set fenced { type ${type}; }
   set selves { type ${type} . ${type}; }
   chain fence {
@@ -288,12 +297,22 @@ ${protocols.map((protocol) => `  set admitted_${protocol} { type ${type} . inet_
   chain admit {
     type filter hook prerouting priority mangle;
     ${ip} daddr . meta l4proto . th dport @limited goto admit_limited
+    meta l4proto . th dport @node_limited ct direction original iifname != "lo" fib daddr type local goto admit_on_node
+  }
+  chain admit_on_node {
+${protocols.map((protocol) => `    ${protocol} dport . ${ip} saddr @node_admitted_${protocol} accept`).join('\n')}
+    drop
   }
   chain admit_limited {
 ${protocols.map((protocol) => `    ${ip} daddr . ${protocol} dport . ${ip} saddr @admitted_${protocol} accept`).join('\n')}
     drop
   }
   chain prerouting { type nat hook prerouting priority dstnat; jump dispatch; }
+  chain mark_external {
+    type filter hook prerouting priority -99;
+    ct status & (dnat | confirmed) == dnat iifname != "shoal*" ${ip} saddr != ${context.clusterCidr} ${ip} daddr ${context.clusterCidr} meta mark set ${marks.external}
+  }
+  chain input { type nat hook input priority 100; ${standIn.arriving}; }
   chain output { type nat hook output priority -100; jump dispatch; }
   chain refuse {
     ${ip} daddr . meta l4proto . th dport @refused goto reject_it
@@ -316,6 +335,9 @@ ${onlyNames}    ct state new jump refuse
   }
   chain postrouting {
     type nat hook postrouting priority srcnat;
+    oifname "${clientsDevice}" accept
+    oifname "shoal0" ${standIn.arriving}
+    ${standIn.leaving}
     ct status dnat ${ip} saddr ${context.podCidr} ${ip} daddr ${context.podCidr} ${context.seesBridged === true ? `${ip} saddr . ${ip} daddr @selves ` : ''}masquerade
     ct status dnat ${ip} saddr != ${context.clusterCidr} ${ip} daddr ${context.podCidr} fib saddr type != local accept
     ct status dnat ${ip} saddr != ${context.clusterCidr} oifname "${context.outside}" masquerade

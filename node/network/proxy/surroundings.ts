@@ -6,12 +6,19 @@ import { together } from '../../client/informer.ts'
 import type { Informers } from '../../client/informers.ts'
 import { nodes } from '../../client/resource-types.ts'
 import { slicesByService } from '../../client/slices-by-service.ts'
-import { internalAddress, nodesByAddress, zoneOf } from '../../objects/node-address.ts'
+import type { Node } from '../../objects/generated/core-v1.ts'
+import { internalAddress, nodesByAddress, zoneAnnotation, zoneOf } from '../../objects/node-address.ts'
+import { addressesAnnotation } from '../../objects/services/allowed-clients.ts'
 import type { ServingInput } from './model.ts'
 
 export interface SurroundingsDeps {
   readonly informers: Informers
   readonly membership: MembershipView
+}
+
+function locationOf(node: Node | undefined): string {
+  const annotations = node?.metadata.annotations
+  return [zoneOf(node), annotations?.[zoneAnnotation], annotations?.[addressesAnnotation]].join(' ')
 }
 
 export class Surroundings {
@@ -40,7 +47,7 @@ export class Surroundings {
       informers.of(nodes).onChange(({ kind, object, previous }) => {
         const hasMoved = kind !== 'updated' || internalAddress(previous) !== internalAddress(object)
         if (hasMoved) this.#nodeByAddress = undefined
-        if (hasMoved || zoneOf(previous) !== zoneOf(object)) changed()
+        if (hasMoved || locationOf(previous) !== locationOf(object)) changed()
       }),
     )
   }
@@ -56,6 +63,7 @@ export class Surroundings {
       self: this.#self,
       zone: zoneOf(cache.get(this.#self)),
       nodeByAddress: this.#nodeByAddress,
+      nodeOf: (name) => cache.get(name),
     }
   }
 }

@@ -6,12 +6,16 @@ import { sourceRangesOf } from './load-balancer.ts'
 /** With the value `true`, the Service's ports are open on every peer, and it takes no address from a pool. */
 export const onPeersAnnotation = 'shoal.dev/on-peers'
 
+/** Whether the Service asks for that. */
+export function isOnPeers({ metadata, spec }: Service): boolean {
+  return spec?.type === 'LoadBalancer' && metadata.annotations?.[onPeersAnnotation] === 'true'
+}
+
 /**
- * Whether the Service asks for that. One that admits only some clients does not get it: ports of machines are open to
- * all.
+ * Whether it is served at the peers alone. Shoal 0.2.0 served one with source ranges at a pool address instead, and its
+ * clients still use that.
  */
-export function isOnPeers(service: Service): boolean {
-  const { metadata, spec } = service
-  const admitsAll = sourceRangesOf(service).length === 0
-  return spec?.type === 'LoadBalancer' && admitsAll && metadata.annotations?.[onPeersAnnotation] === 'true'
+export function needsNoAddress(service: Service): boolean {
+  const hasAddress = (service.status?.loadBalancer?.ingress ?? []).length > 0 || Boolean(service.spec?.loadBalancerIP)
+  return isOnPeers(service) && !(hasAddress && sourceRangesOf(service).length > 0)
 }

@@ -30,7 +30,7 @@ interface PrintedRoute {
   readonly nexthops?: readonly { readonly dev?: string }[]
 }
 
-const ownDevices: ReadonlySet<string> = new Set(['shoal0', 'shoal.vx', 'shoal.wg'])
+const ownDevices: ReadonlySet<string> = new Set(['shoal0', 'shoal.in', 'shoal.vx', 'shoal.wg'])
 const commandTimeoutMs = 30_000
 /** A route that is wider stands for "everything else", even without a gateway. */
 const widestLinkBits = 8

@@ -3,7 +3,7 @@
 import { assert } from '../../../protocol/base/assert.ts'
 import { has, isEqual, listIn, mapField, mapItems, numberIn, objectIn, objectsIn, stringIn, stringsIn, valueIn, withDefaults, withFields, withNumbers, withTexts } from '../../objects/access.ts'
 import { type Family, familyOf } from '../../objects/services/ip-families.ts'
-import { isOwnBalancer, sourceRangesAnnotation } from '../../objects/services/load-balancer.ts'
+import { isOwnBalancer } from '../../objects/services/load-balancer.ts'
 import { dnsLabel } from '../../objects/names.ts'
 import { addressKey, allocateAddress, allocateNodePort } from './allocation.ts'
 import { age, labelsCell, name, orNone } from '../cells.ts'
@@ -205,8 +205,7 @@ function externalCell(service: JsonOf<Service>): string {
   const all = [...balancerAddresses(service), ...outside]
   if (all.length > 0) return all.join(',')
   const annotations = objectIn(service, 'metadata', 'annotations')
-  const admitsAll = listIn(spec, 'loadBalancerSourceRanges').length === 0 && stringIn(annotations, sourceRangesAnnotation).trim() === ''
-  return stringIn(annotations, onPeersAnnotation) === 'true' && admitsAll ? '<peers>' : '<pending>'
+  return stringIn(annotations, onPeersAnnotation) === 'true' ? '<peers>' : '<pending>'
 }
 
 function portsCell(service: JsonOf<Service>): string {

@@ -1,8 +1,8 @@
 // Reads how a service is reached and reaches others: ports, networks, names, and `x-shoal` with its hosts.
-import { plainAddress } from '../../../objects/address-ranges.ts'
+import { plainAddress, plainNetwork } from '../../../objects/address-ranges.ts'
 import type { Field } from '../field.ts'
 import { portRange } from '../spellings.ts'
-import type { ExposedPort, Port, Protocol, Service, Site } from '../types.ts'
+import type { Allowed, ExposedPort, Port, Protocol, Service, Site } from '../types.ts'
 import { declared, type Reading } from './reading.ts'
 import { uniqueFields } from './storage.ts'
 import { siteOptions } from '../../../ingress/model/ingress/site-options.ts'
@@ -23,7 +23,28 @@ function hostIpOf(field: Field): string | undefined {
   return address === '0.0.0.0' || address === '::' ? undefined : address
 }
 
-function portOf(item: Field): Port {
+function rangeOf(text: string, field: Field): string {
+  const address = plainAddress(text)
+  const range = address === undefined ? plainNetwork(text) : `${address}/${address.includes(':') ? 128 : 32}`
+  if (range === undefined) throw field.mistake(`must be site, all, or addresses such as 192.0.2.0/24, not "${text}"`)
+  return range
+}
+
+function allowOf(owner: Field, inherited?: Allowed): Allowed | undefined {
+  const field = owner.get('x-shoal').get('allow')
+  if (field.tree === undefined) return inherited
+  const words = field.texts().flatMap((text) => text.match(/[^\s,]+/g) ?? [])
+  // A variable that is not set must not open the port.
+  if (words.length === 0) throw field.mistake('is empty; to allow everybody, write all')
+  if (words.includes('all')) {
+    if (words.length > 1) throw field.mistake('cannot list all together with other values')
+    return undefined
+  }
+  const ranges = words.filter((word) => word !== 'site').map((word) => rangeOf(word, field))
+  return { site: words.includes('site'), ranges: [...new Set(ranges)] }
+}
+
+function portOf(item: Field, ofService: Allowed | undefined): Port {
   const target = item.get('target').port()
   if (target === undefined) throw item.mistake('needs a target')
   return {
@@ -33,6 +54,7 @@ function portOf(item: Field): Port {
     protocol: item.get('protocol').oneOf(...protocols) ?? 'tcp',
     hostIp: hostIpOf(item.get('host_ip')),
     mode: item.get('mode').oneOf('ingress', 'host') ?? 'ingress',
+    allow: allowOf(item, ofService),
   }
 }
 
@@ -70,7 +92,9 @@ function siteAnnotationsOf(extension: Field): Pick<Site, 'annotations'> {
 function siteOf(field: Field): Site | undefined {
   const hosts = field.get('host').texts()
   const port = field.get('port').port()
-  return field.isSet ? { hosts, port, ...siteAnnotationsOf(field) } : undefined
+  // `--host` prefers a service with a site, and a limit says nothing about the web.
+  const keys = field.tree?.kind === 'mapping' ? [...field.tree.entries.keys()] : []
+  return field.isSet && keys.join() !== 'allow' ? { hosts, port, ...siteAnnotationsOf(field) } : undefined
 }
 
 function modeOf(field: Field, { findings }: Reading): Service['networkMode'] {
@@ -102,6 +126,7 @@ type Networking = Pick<
   | 'ports'
   | 'expose'
   | 'site'
+  | 'allow'
   | 'networks'
   | 'networkMode'
   | 'aliases'
@@ -127,8 +152,10 @@ export function readNetworking(service: Field, reading: Reading): Networking {
     hostname,
     ...joined.flatMap(([, field]) => field.get('aliases').texts()),
   ]
+  const allow = allowOf(service)
   return {
-    ports: uniqueFields(service, 'ports').map(portOf),
+    allow,
+    ports: uniqueFields(service, 'ports').map((item) => portOf(item, allow)),
     expose: service.get('expose').items().flatMap(exposedOf),
     site: siteOf(service.get('x-shoal')),
     networks: networks.sort(),

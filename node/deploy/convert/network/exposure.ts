@@ -1,8 +1,10 @@
 // How each service is reached from outside: by a host, at a published port of every peer, or at a port of its own
 // machine alone.
+import { sameJson } from '../../../objects/pods/fnv.ts'
 import { webPortName } from '../../../objects/pods/projects.ts'
 import type { ExposedPort, Port, Service } from '../../compose/types.ts'
 import { type Converting, flagOrigin } from '../converting.ts'
+import { checkAllow } from './allow.ts'
 import { planSites, type WebSite } from './sites.ts'
 
 /**
@@ -97,6 +99,8 @@ function exposureOf(service: Service, sites: ReadonlyMap<string, WebSite>, conve
   const open = written.filter((port) => {
     const reason = reasonAgainst(port, service, sites, converting)
     if (reason !== undefined && reason !== '') converting.findings.warn(port.at(), reason)
+    if (reason === '' && !sameJson(port.allow, service.allow))
+      converting.findings.refuse(port.at(), 'is served through the host; set x-shoal.allow on the service instead')
     return reason === undefined
   })
   // `0.0.0.0:80:80` and `[::]:80:80` are one port here.
@@ -108,6 +112,8 @@ function exposureOf(service: Service, sites: ReadonlyMap<string, WebSite>, conve
     if (second !== undefined)
       converting.findings.warn(second.at(), 'is left out: a port of a container is published once on its machine')
   }
+  const unlimitable = ports.filter((port) => port.published === undefined || (isOnMachine(port) && !isLoopback(port)))
+  checkAllow(service, unlimitable, converting)
   return {
     site,
     onPeers: ports.filter((port) => port.published !== undefined && !isOnMachine(port)),

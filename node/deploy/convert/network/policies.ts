@@ -7,6 +7,7 @@ import type {
   NetworkPolicyPeer,
   NetworkPolicyPort,
 } from '../../../objects/generated/networking-v1.ts'
+import { excludePodsAnnotation } from '../../../objects/services/allowed-clients.ts'
 import type { Service } from '../../compose/types.ts'
 import type { Converting } from '../converting.ts'
 import { objectName, unlessEmpty } from '../names.ts'
@@ -57,15 +58,21 @@ function neighboursOf(service: Service, converting: Converting): readonly Networ
   return [{ podSelector: isOneNetwork ? {} : byName }, ...elsewhere]
 }
 
-/** Requests through Ingress and Services come from the addresses of machines, which no selector names. */
-function openPorts(exposure: Exposure): readonly NetworkPolicyPort[] {
+/** The node at which a client enters checks `x-shoal.allow`. The policy only keeps other Pods from going around it. */
+const anyAddress: readonly NetworkPolicyPeer[] = [{ ipBlock: { cidr: '0.0.0.0/0' } }, { ipBlock: { cidr: '::/0' } }]
+
+/** The ports that clients outside reach with a limit, or without one. No selector names their addresses. */
+function openPorts(service: Service, exposure: Exposure, kind: 'limited' | 'unlimited'): readonly NetworkPolicyPort[] {
+  const isOfKind = ({ allow }: Pick<Service, 'allow'>): boolean => (allow !== undefined) === (kind === 'limited')
+  const hasHost = exposure.site !== undefined && isOfKind(service)
   const published = [...exposure.onPeers, ...exposure.picked, ...exposure.onMachine.filter((port) => !isLoopback(port))]
+  const names = published.filter(isOfKind).map((port) => portNameOf(port, exposure))
   const isOpen = exposure.known.filter((port) => {
     const name = portNameOf(port, exposure)
-    return name === webPortName || published.some((other) => portNameOf(other, exposure) === name)
+    return (hasHost && name === webPortName) || names.includes(name)
   })
   // The Pods of an earlier revision may have the port behind the host under another number, or under another name.
-  const byName = exposure.site === undefined ? [] : [{ protocol: 'TCP', port: webPortName }]
+  const byName = hasHost ? [{ protocol: 'TCP', port: webPortName }] : []
   return [...byName, ...isOpen.map(({ protocol, target }) => ({ protocol: protocol.toUpperCase(), port: target }))]
 }
 
@@ -82,18 +89,24 @@ export function addPolicy(service: Service, exposure: Exposure, converting: Conv
     }
   }
   const neighbours = neighboursOf(service, converting)
-  const ports = openPorts(exposure)
+  const ports = openPorts(service, exposure, 'unlimited')
+  const limited = openPorts(service, exposure, 'limited')
   // A rule with an empty list would let everybody in.
   const ingress: readonly NetworkPolicyIngressRule[] = [
     ...(neighbours.length > 0 ? [{ from: neighbours }] : []),
     ...(ports.length > 0 ? [{ ports }] : []),
+    ...(limited.length > 0 ? [{ from: anyAddress, ports: limited }] : []),
   ]
   const isClosed = isCutOff(service, converting)
   converting.add(
     {
       apiVersion: 'networking.k8s.io/v1',
       kind: 'NetworkPolicy',
-      metadata: converting.metadata(objectName(service.name), service),
+      metadata: converting.metadata(
+        objectName(service.name),
+        service,
+        limited.length > 0 ? { [excludePodsAnnotation]: 'true' } : {},
+      ),
       spec: {
         podSelector: { matchLabels: converting.selector(service) },
         policyTypes: isClosed ? ['Ingress', 'Egress'] : ['Ingress'],

@@ -1,6 +1,7 @@
 // The Services and the Ingress of a service. Each of its names is a headless Service, which leads to every port of its
 // Pods in any Kubernetes. On Shoal those names answer with the cluster IP of one more Service, so that programs which
 // look a name up only once, such as nginx, keep working when Pods are replaced.
+import { required } from '../../../../protocol/base/assert.ts'
 import type { ServicePort, ServiceSpec } from '../../../objects/generated/core-v1.ts'
 import type { ObjectMeta } from '../../../objects/generated/meta-v1.ts'
 import { addressOfAnnotation, otherNamesAnnotation, serviceNameOf } from '../../../objects/services/dns-names.ts'
@@ -11,6 +12,7 @@ import type { Converting } from '../converting.ts'
 import { generatedNames, mentionedWords } from '../mentions.ts'
 import { objectName } from '../names.ts'
 import type { PublishedPort, ServedHost } from '../types.ts'
+import { ingressAnnotations, siteAnnotations, sourceRanges } from './allow.ts'
 import { type Exposure, webPortName } from './exposure.ts'
 import type { WebSite } from './sites.ts'
 
@@ -97,7 +99,8 @@ function addIngress(service: Service, { hosts, port }: WebSite, converting: Conv
     { ports: [{ name: webPortName, protocol: 'TCP', port, targetPort: webPortName }] },
     converting,
   )
-  const metadata = converting.metadata(objectName(service.name), service, service.site?.annotations)
+  const annotations = { ...service.site?.annotations, ...ingressAnnotations(service.allow) }
+  const metadata = converting.metadata(objectName(service.name), service, annotations)
   const http = {
     paths: [{ path: '/', pathType: 'Prefix', backend: { service: { name: backend, port: { name: webPortName } } } }],
   }
@@ -113,21 +116,35 @@ function addIngress(service: Service, { hosts, port }: WebSite, converting: Conv
   return hosts.map((host) => ({ host, service: service.name, ingress: metadata.name }))
 }
 
-function addPublished(service: Service, exposure: Exposure, converting: Converting): readonly PublishedPort[] {
-  const { onPeers, picked, onMachine } = exposure
-  const published = `${objectName(service.name)}-published`
-  const nodePorts = `${objectName(service.name)}-node-ports`
-  if (onPeers.length > 0) {
-    const ports = onPeers.map((port) => servicePort(port, port.published))
+/** Adds one Service for each limit, and returns the ports of each by its name. */
+function addOnPeers(
+  service: Service,
+  all: readonly Port[],
+  converting: Converting,
+): ReadonlyMap<string, readonly Port[]> {
+  const added = new Map<string, readonly Port[]>()
+  for (const ports of Map.groupBy(all, ({ allow }) => JSON.stringify(allow)).values()) {
+    const { allow, protocol, published } = required(ports[0], 'a port of the group')
+    const name = `${objectName(service.name)}-published${added.size === 0 ? '' : `-${protocol}-${published}`}`
     // Node ports would open each of them a second time, at a number that no firewall rule of the author knows.
     const spec = {
       type: 'LoadBalancer',
       allocateLoadBalancerNodePorts: false,
       ipFamilyPolicy: 'PreferDualStack',
-      ports,
+      ports: ports.map((port) => servicePort(port, port.published)),
+      ...(allow === undefined ? {} : { loadBalancerSourceRanges: sourceRanges(allow) }),
     }
-    addService(published, service, { annotations: { [onPeersAnnotation]: 'true' } }, spec, converting)
+    const annotations = { [onPeersAnnotation]: 'true', ...siteAnnotations(allow) }
+    addService(name, service, { annotations }, spec, converting)
+    added.set(name, ports)
   }
+  return added
+}
+
+function addPublished(service: Service, exposure: Exposure, converting: Converting): readonly PublishedPort[] {
+  const { picked, onMachine } = exposure
+  const onPeers = [...addOnPeers(service, exposure.onPeers, converting)]
+  const nodePorts = `${objectName(service.name)}-node-ports`
   if (picked.length > 0)
     addService(nodePorts, service, {}, { type: 'NodePort', ports: picked.map((port) => servicePort(port)) }, converting)
   const described = (ports: readonly Port[], through: string | undefined): readonly PublishedPort[] =>
@@ -139,7 +156,11 @@ function addPublished(service: Service, exposure: Exposure, converting: Converti
       through,
       address: hostIp,
     }))
-  return [...described(onPeers, published), ...described(picked, nodePorts), ...described(onMachine, undefined)]
+  return [
+    ...onPeers.flatMap(([name, ports]) => described(ports, name)),
+    ...described(picked, nodePorts),
+    ...described(onMachine, undefined),
+  ]
 }
 
 /** Adds the Services and the Ingress of a service that keeps running. */

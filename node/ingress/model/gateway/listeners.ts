@@ -143,6 +143,7 @@ const portsOfPeers: ReadonlySet<string> = new Set([
   '53/udp',
   '7447/udp',
   '7448/udp',
+  '7449/udp',
   '8472/udp',
 ])
 /** Ingress has these for every host, each for one protocol. */

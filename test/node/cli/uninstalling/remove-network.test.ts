@@ -41,6 +41,9 @@ for program in iptables-nft iptables-legacy; do ${inIptables.join('; ')}; done
 ip link add ${bridgeName} type bridge
 ip address add ${context.dnsAddress}/32 dev lo
 ip route add unreachable ${context.clusterCidr} metric ${refusalMetric}
+ip link add shoal.in type vxlan id 1 dstport 7449
+ip rule add priority 89 to ${context.clusterCidr} fwmark 0x53000000 lookup 7449 protocol kernel
+ip rule add priority 89 fwmark 0/0xff000000 iif shoal.in blackhole protocol kernel
 ip rule add priority 90 to ${context.clusterCidr} lookup main suppress_prefixlength 0`
 
 describe('cli / uninstalling / remove-network', () => {

@@ -28,6 +28,55 @@ describe('deploy / convert / network', () => {
     throws(() => web('x-shoal: { hsts: 1 }', host), /hsts.*max-age/)
   })
 
+  it('limits ports and hosts by x-shoal.allow, with a Service for each limit', () => {
+    const own = (port: number, allow: string): string =>
+      `{ published: ${port}, target: ${port}, x-shoal: { allow: ${allow} } }`
+    const result = web(
+      `x-shoal: { allow: site }, ports: ['8080:80', ${own(22, '[192.0.2.7, "2001:DB8::1/64"]')}, ${own(25, 'all')}]`,
+      host,
+    )
+    const published = result.all('Service').filter(({ spec }) => spec?.type === 'LoadBalancer')
+    deepEqual(
+      published.map(({ metadata, spec }) => [
+        metadata.name,
+        spec?.loadBalancerSourceRanges,
+        metadata.annotations?.['shoal.dev/allow-site'],
+      ]),
+      [
+        ['web-published', ['127.0.0.1/32'], 'true'],
+        ['web-published-tcp-22', ['192.0.2.7/32', '2001:db8::/64'], undefined],
+        ['web-published-tcp-25', undefined, undefined],
+      ],
+    )
+    deepEqual(result.one('Ingress', 'web').metadata.annotations, {
+      'nginx.ingress.kubernetes.io/allowlist-source-range': '127.0.0.1/32',
+      'shoal.dev/allow-site': 'true',
+      'shoal.dev/dns': 'private',
+    })
+    const { metadata, spec } = result.one('NetworkPolicy', 'web')
+    deepEqual(metadata.annotations, { 'shoal.dev/ip-blocks-exclude-pods': 'true' })
+    const rules = spec?.ingress?.slice(1).map(({ from, ports }) => [from?.length, ports?.map(({ port }) => port)])
+    deepEqual(rules, [
+      [undefined, [25]],
+      [2, ['http', 80, 22]],
+    ])
+  })
+
+  it('refuses a limit that is empty, misspelt or would not hold', () => {
+    for (const empty of ['""', '[]', 'null']) throws(() => web(`x-shoal: { allow: ${empty} }`), /allow.*is empty/)
+    for (const wrong of ['lan', '192.0.2.0/33']) throws(() => web(`x-shoal: { allow: ${wrong} }`), /must be site, all/)
+    throws(() => web('x-shoal: { allow: [all, site] }'), /cannot list all/)
+    for (const port of ['80', '"192.0.2.1:81:80"', '{ published: 81, target: 80, mode: host }'])
+      refuses(() => web(`x-shoal: { allow: site }, ports: [${port}]`), /needs a port with a number/)
+    refuses(() => web('x-shoal: { allow: site }, network_mode: host'), /cannot limit a service in the host's network/)
+    refuses(() => web('ports: [{ published: 80, target: 80, x-shoal: { allow: site } }]', host), /on the service/)
+  })
+
+  it('does not give the host to a service because it has a limit', () => {
+    const db = "db: { image: a, ports: ['5432:5432'], x-shoal: { allow: site } }"
+    deepEqual(converted(`services: { ${db}, web: { image: a, ports: ['80:80'] } }`, host).names('Ingress'), ['web'])
+  })
+
   it('has a headless Service for each name, so that every port is reached in any Kubernetes', () => {
     const result = converted(
       'services: { My_DB: { image: a, container_name: pg, networks: { default: { aliases: [db.internal] } } } }',

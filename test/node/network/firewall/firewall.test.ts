@@ -106,7 +106,8 @@ describe('network / firewall', () => {
     // It notes what it is told, and does it: the nft that listens is the owner of the table.
     const command = `#!/bin/sh
 echo "$@" >> ${folder}/told
-echo "add rule inet firewalld filter_INPUT_ZONES ip saddr \${3#*=} accept" > ${folder}/owner
+case $3 in *interface*) match=iifname ;; *) match="ip saddr" ;; esac
+echo "add rule inet firewalld filter_INPUT_ZONES $match \${3#*=} accept" > ${folder}/owner
 until nft list table inet firewalld | grep -q "\${3#*=}"; do sleep 0.05; done
 `
     const script = `
@@ -133,7 +134,7 @@ until nft list table inet firewalld 2> /dev/null | grep -q reject; do sleep 0.05
         },
       )
       deepEqual(JSON.parse(stdout || JSON.stringify(stderr)), [
-        '--quiet --zone=trusted --add-source=10.244.0.0/16\n',
+        '--quiet --zone=trusted --add-source=10.244.0.0/16\n--quiet --zone=trusted --change-interface=shoal.in\n',
         1,
         [],
       ])

@@ -36,20 +36,23 @@ table inet firewalld {\n\tchain nat_PREROUTING {\n\t\ttype nat hook prerouting p
   })
 
   it('opens what is closed and not yet open, in whatever order iptables has written it down', () => {
-    const [opening] = missingIn(input, chain('policy drop;'), wanted)
+    const [opening, forClients] = missingIn(input, chain('policy drop;'), wanted)
+    deepEqual(forClients?.matches, ['iifname "shoal*"', 'udp dport 7449'])
     deepEqual(
       opening === undefined ? undefined : openingCommand(input, opening),
       'insert rule ip filter INPUT iifname "shoal0" ip daddr 10.96.0.10 counter accept',
     )
     for (const rule of ['iifname "shoal0" ip daddr 10.96.0.10', 'ip daddr 10.96.0.10 iifname "shoal0"'])
-      deepEqual(missingIn(input, chain('policy drop;', `${rule} counter packets 3 bytes 9 accept`), wanted), [])
+      deepEqual(missingIn(input, chain('policy drop;', `${rule} counter packets 3 bytes 9 accept`), wanted), [
+        forClients,
+      ])
     deepEqual(
       missingIn(
         input,
         chain('policy drop;', 'iifname "shoal0" ip daddr 10.96.0.10 tcp dport 53 counter packets 0 bytes 0 accept'),
         wanted,
       ).length,
-      1,
+      2,
     )
     deepEqual(missingIn({ ...input, family: 'ip6' }, chain('policy drop;'), wanted), [])
   })

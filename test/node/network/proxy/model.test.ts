@@ -140,6 +140,18 @@ describe('network / proxy / model', () => {
     deepEqual(sources([]), ['192.0.2.7', '192.0.2.9'])
     deepEqual(sources(['192.0.2.1/32']), ['192.0.2.1'])
   })
+  it('admits its own LAN to a published port while an endpoint is in its site', () => {
+    const metadata = { ...service.metadata, annotations: { 'shoal.dev/allow-site': 'true' } }
+    const limited = { metadata, spec: { ...service.spec, loadBalancerSourceRanges: ['192.0.2.1/32'] } }
+    const now = input({ services: [limited], slices: [slice([{ address: '10.244.2.2', node: 'b' }])], peerPorts: new Map([['80/tcp', 'default/web']]) })
+    const model = new ProxyModel()
+    const sources = (siteOfEndpoint: string): unknown => {
+      const nodeOf: ProxyInput['nodeOf'] = (name) => ({ metadata: { annotations: { 'shoal.dev/zone': name === 'a' ? 'home' : siteOfEndpoint, 'shoal.dev/addresses': '192.168.1.2/24,198.51.100.1/24' } } })
+      return model.next({ ...now, nodeOf }, []).find(({ frontend }) => frontend.address === 'node' && frontend.port === 80)?.sources
+    }
+    deepEqual(sources('home'), ['192.0.2.1', '192.168.1.0-192.168.1.255'])
+    deepEqual(sources('shop'), ['192.0.2.1'])
+  })
   it('a host port is open at the address that the Pod names, and at all when it names none', () => {
     const ports = [{ containerPort: 53, hostPort: 53, hostIP: '127.0.0.1', protocol: 'UDP' }, { containerPort: 80, hostPort: 8080, hostIP: '0.0.0.0' }, { containerPort: 81, hostPort: 8081 }, { containerPort: 82 }]
     const pod: Pod = { metadata: { name: 'p' }, spec: { containers: [{ name: 'c', ports }] }, status: { phase: 'Running', podIP: '10.244.1.9' } }

@@ -103,10 +103,19 @@ describe('network / proxy / peer ports', () => {
     deepEqual([open('8080/tcp'), open()], [['node 8080'], []])
   })
 
-  it('take the place of an address of a pool, unless the Service admits only some clients', () => {
+  it('take the place of an address of a pool, unless a Service with source ranges has one', () => {
     const service = asking('web', 2020, 80)
     deepEqual(planBalancer(service, [], new Map()), { kind: 'nothing' })
-    deepEqual(isOnPeers({ ...service, spec: { ...service.spec, loadBalancerSourceRanges: ['192.0.2.0/24'] } }), false)
+    const limited = { ...service, spec: { ...service.spec, loadBalancerSourceRanges: ['192.0.2.0/24'] } }
+    deepEqual(isOnPeers(limited), true)
+    const status = { loadBalancer: { ingress: [{ ip: '198.51.100.1' }] } }
+    const plans = [limited, { ...limited, status }, { ...service, status }].map((one) =>
+      planBalancer(one, [], new Map()),
+    )
+    deepEqual(
+      plans.map(({ kind }) => kind),
+      ['nothing', 'nothing', 'release'],
+    )
   })
 
   it('are seen to be taken while a program listens', async () => {
