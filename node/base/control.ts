@@ -4,6 +4,7 @@ import type { AvailabilityReport } from './availability.ts'
 import type { PeerRole } from '../../protocol/base/roles.ts'
 import type { NatKind, PathKind } from '../../protocol/paths/types.ts'
 import type { ClusterNetwork } from './cluster-network.ts'
+import type { NodeExposure } from './findings/exposure.ts'
 import type { FindingLine, ReportedFinding } from './findings/finding.ts'
 import type { TrialRestore, VolumesStatus } from './volume-status.ts'
 
@@ -230,6 +231,8 @@ export interface DoctorReport {
   readonly volumes?: VolumesStatus
   /** Its failures are among the findings too. Absent from witnesses and daemons of earlier versions. */
   readonly podNetwork?: readonly PodNetworkCheck[] | undefined
+  /** What can be reached from outside the cluster. Absent from daemons of 0.2.0 and earlier. */
+  readonly exposure?: readonly NodeExposure[] | undefined
   /** The versions of each machine's programs, by package. Absent from daemons of earlier versions. */
   readonly programs?: readonly { readonly machine: string; readonly versions: { readonly [name: string]: string } }[]
   /** Single points of failure. Absent from guests, witnesses and daemons of earlier versions. */

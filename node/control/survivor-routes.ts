@@ -28,11 +28,11 @@ export function doctorRoutes({ survivors, agreed }: Pick<Peer, 'survivors' | 'ag
   return handling({
     doctor: async (): Promise<DoctorReport> => {
       const names = new Set(survivors.examined().asked.map(({ name }) => name))
-      const [{ findings, ...seen }, more, below, podNetwork] = await Promise.all([survivors.examine(), network((node) => names.has(node)), location?.examine(), checker?.check()])
+      const [{ findings, ...seen }, more, below, podNetwork, exposure] = await Promise.all([survivors.examine(), network((node) => names.has(node)), location?.examine(), checker?.check(), checker?.exposure()])
       const tried = (podNetwork ?? []).flatMap(podNetworkProblems)
       const disks = agreed.disks.troubles()
       const exceptions = ownExceptionFindings()
-      const own = { ...below, findings: [...disks, ...below?.findings ?? [], ...findings, ...more, ...tried, ...exceptions], ...seen, podNetwork }
+      const own = { ...below, findings: [...disks, ...below?.findings ?? [], ...findings, ...more, ...tried, ...exceptions], ...seen, podNetwork, exposure }
       const report = await complete?.(own) ?? own
       return { ...report, findings: report.findings.toSorted((a, b) => Number(a.level === 'warning') - Number(b.level === 'warning')) }
     },

@@ -12,6 +12,7 @@ import { stateOf } from '../control/fresh-routes.ts'
 import type { Location } from '../tunnel/member/location.ts'
 import { statusOf } from '../control/status.ts'
 import { withOwnPrograms } from '../control/program-findings.ts'
+import { answerSurvey, surveyExposure } from '../control/exposure/survey.ts'
 import { survivorRoutes } from '../control/survivor-routes.ts'
 
 export interface WitnessParts {
@@ -33,6 +34,7 @@ const needingState = [
 export function witnessRoutes({ store, peer, clock, logger, location, farewell }: WitnessParts): ControlRoutes {
   const { name } = peer.identity.file
   logger.info('this peer witnesses', { name })
+  peer.follow({ asked: (from, frame) => answerSurvey({ peer }, from, frame), renewed: () => undefined, removed: () => undefined })
   return {
     ...handling({
       state: () => Promise.resolve(stateOf(name, 'member')),
@@ -43,7 +45,7 @@ export function witnessRoutes({ store, peer, clock, logger, location, farewell }
         farewell()
       },
     }),
-    ...survivorRoutes(peer, clock, undefined, location, (report) => withOwnPrograms(report, name, false)),
+    ...survivorRoutes(peer, clock, undefined, location, async (report) => withOwnPrograms({ ...report, exposure: await surveyExposure({ peer }) }, name, false)),
     ...refusing(needingState, () => witnessOnly.make({ name })),
   }
 }

@@ -4,6 +4,7 @@ import { natWords, pathWords, roundTripWords } from '../../base/path-words.ts'
 import { controlRoutes } from '../../control/routes.ts'
 import { podNetworkLines } from '../../why/network/check-words.ts'
 import { versionPhrases } from '../../programs/model/findings.ts'
+import { exposureLines } from '../doctor/exposure-lines.ts'
 import { firstLines, pathCounts } from '../machine-words.ts'
 import { targetFlags } from '../remote/flags.ts'
 import { askDaemon } from '../target.ts'
@@ -46,12 +47,14 @@ function show(report: DoctorReport, isVerbose: boolean): readonly string[] {
     'to examine another machine, run `shoal doctor` there',
   ]
   const counted = paths === undefined || paths.pairs.length === 0 ? [] : [`paths (--verbose lists them): ${pathCounts(paths.pairs)}`]
+  const ports = report.exposure === undefined ? [] : ['', ...exposureLines(report.exposure)]
   return [
     ...(isBrief ? firstLines(found) : found),
     ...podNetworkLines(report.podNetwork),
     '',
     ...sample,
     ...(isBrief ? counted : showViews(report)),
+    ...(isBrief ? firstLines(ports) : ports),
     ...showPrograms(report),
     ...(volumes === undefined ? [] : ['', ...volumeLines(volumes, false)]),
     ...(availability === undefined ? [] : ['', ...availabilityLines(availability, isVerbose)]),
@@ -60,7 +63,7 @@ function show(report: DoctorReport, isVerbose: boolean): readonly string[] {
 
 export const doctorVerb = defineVerb({
   usage: 'doctor',
-  summary: 'check the network, clocks, keys, versions and volume copies, and find single points of failure',
+  summary: 'check the network, clocks, keys, versions and volume copies, list open ports, and find single points of failure',
   flags: [jsonFlag, ['--report [file]', 'write a file for a bug report, without secrets (default: shoal-report-TIME.json)'], ['--verbose', 'list all hosts and sites; in a large cluster, also all findings and the connections of the checked nodes'], ...targetFlags],
   examples: ['shoal doctor', 'shoal doctor --report'],
   run: async (context, _args, flags) => {
@@ -72,8 +75,8 @@ export const doctorVerb = defineVerb({
       return 0
     }
     const report = await examine()
-    const { findings, podNetwork, views, unasked, paths, volumes, availability, programs } = report
-    if (flags.json === true) context.out(JSON.stringify({ findings, podNetwork, views, unasked, paths, volumes, availability, programs }, null, 2))
+    const { findings, podNetwork, views, unasked, paths, volumes, availability, programs, exposure } = report
+    if (flags.json === true) context.out(JSON.stringify({ findings, podNetwork, views, unasked, paths, volumes, availability, programs, exposure }, null, 2))
     else for (const line of show(report, flags.verbose === true)) context.out(line)
     return findings.some(({ level }) => level === 'broken') ? 1 : 0
   },

@@ -22,12 +22,18 @@ const reasonMaxChars = 200
 
 const silent: Json = { refused: 'it does not answer' }
 
-async function askOther({ peer }: CheckDeps, to: PeerRecord, question: Json): Promise<Json> {
+/** Returns another machine's answer, or `{ refused }`. `tooOld` names the versions that do not know the question. */
+export async function askOther(
+  { peer }: Pick<CheckDeps, 'peer'>,
+  to: PeerRecord,
+  question: Json,
+  tooOld = 'older than 0.2.0',
+): Promise<Json> {
   const state = peer.members.members().find(({ peerId }) => peerId === to.peer)?.state
   if (state === 'dead' || state === 'left') return silent
   const reply = await peer.ask(to.peer, Buffer.from(JSON.stringify(question)))
   if (!('frame' in reply)) return silent
-  return parseObject(reply.frame) ?? { refused: 'its daemon is older than 0.2.0, or is still starting' }
+  return parseObject(reply.frame) ?? { refused: `its daemon is ${tooOld}, or is still starting` }
 }
 
 /** Repeats a question while its answer is pending. */

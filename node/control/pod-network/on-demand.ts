@@ -1,7 +1,9 @@
 // The daemon's entry to the Pod network check, whose code is loaded when it is first used.
 import type { PeerId } from '../../../protocol/base/ids.ts'
 import type { PodNetworkCheck } from '../../base/control.ts'
+import type { NodeExposure } from '../../base/findings/exposure.ts'
 import { parseObject } from '../../peer/records.ts'
+import { answerSurvey, surveyExposure } from '../exposure/survey.ts'
 import type { Probes } from './probes.ts'
 import { type CheckDeps, steps } from './types.ts'
 
@@ -33,11 +35,16 @@ export class PodNetworkChecker {
     return this.#running
   }
 
+  /** What can be reached from outside the cluster. */
+  exposure(): Promise<readonly NodeExposure[]> {
+    return surveyExposure(this.#deps)
+  }
+
   /** Answers another machine's question; undefined if it is about something else. */
   async answer(from: PeerId, frame: Uint8Array): Promise<Uint8Array | undefined> {
     const { what, targets } = parseObject(frame) ?? {}
     const step = steps.find((one) => one === what)
-    if (step === undefined) return undefined
+    if (step === undefined) return answerSurvey(this.#deps, from, frame)
     const probes = await this.#load()
     return Buffer.from(JSON.stringify(await probes.answer(from, step, targets)))
   }

@@ -1,6 +1,6 @@
 // The questions of the Pod network check, and what it needs of the daemon.
 import type { Clock } from '../../base/clock.ts'
-import type { Probe } from '../../network/probe/probe.ts'
+import type { Network } from '../../network/network.ts'
 import type { Node } from '../../objects/generated/core-v1.ts'
 import type { Peer } from '../../peer/peer.ts'
 
@@ -15,5 +15,5 @@ export interface CheckDeps {
   readonly clock: Clock
   readonly peer: Pick<Peer, 'peerId' | 'peers' | 'ask' | 'members' | 'survivors'>
   readonly nodes: () => readonly Node[]
-  readonly network: { startProbe(): Promise<Probe> }
+  readonly network: Pick<Network, 'startProbe' | 'served'>
 }

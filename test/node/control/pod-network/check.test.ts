@@ -43,7 +43,7 @@ function clusterOf(...names: readonly string[]) {
         return { frame: to === 'old' ? Buffer.from('the question cannot be read') : await on(to).answer(name, frame) }
       },
     } as unknown as CheckDeps['peer']
-    checkers.set(name, new PodNetworkChecker({ clock, peer, nodes, network: { startProbe } }))
+    checkers.set(name, new PodNetworkChecker({ clock, peer, nodes, network: { startProbe, served: () => undefined } }))
   }
   return { on, clock, running }
 }
