@@ -4,7 +4,7 @@ import { readdirSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { inCi } from './ci.ts'
-import { firstReleasedCommit, kubernetes132Commit, whyUnavailable } from './commits.ts'
+import { firstReleasedCommit, kubernetes132Commit, releasedCommit, whyUnavailable } from './commits.ts'
 import type { Job } from './job.ts'
 import { hasProgram, isRoot } from './machine.ts'
 
@@ -109,6 +109,7 @@ function clusterJobs(folder: string, longest: readonly string[]): readonly Job[]
 
 /** These need two cores for themselves. */
 const heavy = [
+  'e2e-access', // scans all ports, and gives the daemons a second
   'e2e-all-nats', // eleven peers
   'e2e-installed',
   'e2e-holders-upkeep.long',
@@ -202,6 +203,7 @@ const afterDownloads = (job: Job): Job => ({
 /** From an application to HTTPS: deploying, images, certificates, Ingress. Builders and sshd need a real root. */
 const sites = clusterJobs('test/e2e/sites', ['deploy', 'start'])
   .map(withCoresItNeeds)
+  .map((job) => (job.name === 'e2e-access' ? { ...job, obstacle: whyUnavailable(releasedCommit) } : job))
   .map((job) => (job.name === 'e2e-from-releases' ? { ...job, obstacle: whyUnavailable(firstReleasedCommit) } : job))
   .map(afterDownloads)
   .map(needsRoot)

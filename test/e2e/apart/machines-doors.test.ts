@@ -81,6 +81,8 @@ describe("e2e / machines' doors", function () {
 
   before(async function () {
     this.timeout(300_000)
+    // The test connects to kubelets from outside the tunnel.
+    process.env['SHOAL_KUBELET_LISTEN_ALL'] = 'true'
     cluster = await TestCluster.up('--apart')
     await told('peer-1', 'init')
     await told('peer-2', 'join', await told('peer-1', 'token', 'create'))

@@ -48,6 +48,8 @@ describe('e2e / a stolen machine', function () {
 
   before(async function () {
     this.timeout(180_000)
+    // The test connects to kubelets from outside the tunnel.
+    process.env['SHOAL_KUBELET_LISTEN_ALL'] = 'true'
     cluster = await TestCluster.up('--guests', '1')
     await cluster.apply(
       [podWithSecret('near', stolen), podWithSecret('far', other), podWithSecret('afar', guest)].join('---'),
