@@ -97,8 +97,11 @@ export function memberRoutes(parts: MemberParts): ControlRoutes {
   ]
   const examine: ExamineNetwork = async (isExamined) =>
     [...await ofState(name), ...await parts.examineNetwork?.(isExamined) ?? []]
-  const complete = async (report: DoctorReport): Promise<DoctorReport> =>
-    withAvailability(await withVolumes(withPrograms(report, access.nodes(), storedVolumes(store)), parts), parts)
+  const complete = async (report: DoctorReport): Promise<DoctorReport> => {
+    const { accessFindings } = await import('./access-findings.ts')
+    const withAccess = { ...report, findings: [...report.findings, ...accessFindings(store, clock.wallMs())] }
+    return withAvailability(await withVolumes(withPrograms(withAccess, access.nodes(), storedVolumes(store)), parts), parts)
+  }
   return {
     ...handling({
       state: () => Promise.resolve(stateOf(name, 'member', parts.awaitsEdge?.())),

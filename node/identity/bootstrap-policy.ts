@@ -3,6 +3,7 @@
 import { imagesResource } from '../objects/images/reference.ts'
 import type { JsonObject } from '../objects/json.ts'
 import { bootstrapPolicyText } from './generated/bootstrap-policy.ts'
+import { projectClusterRole } from './project-role.ts'
 
 /**
  * Readers of `metrics.k8s.io` that view, edit and admin take in. The reference's server does not have it: there the component
@@ -30,5 +31,5 @@ export function bootstrapPolicy(): readonly JsonObject[] {
     const object: JsonObject = JSON.parse(line)
     return object
   })
-  return [...recorded, metricsReader, imageUploader]
+  return [...recorded, metricsReader, imageUploader, projectClusterRole]
 }

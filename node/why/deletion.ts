@@ -1,6 +1,7 @@
 // Why an object that was deleted is still there: its finalizers, who takes each off, and how to do without them. Pure.
 // Source: Kubernetes documentation, "Finalizers".
 import { broken, waiting } from '../base/findings/finding.ts'
+import { shellWord } from '../base/findings/shell-word.ts'
 import { cleanupFinalizer, foregroundFinalizer, orphanFinalizer } from '../objects/finalizers.ts'
 import { claimProtection, folderFinalizer, volumeProtection } from '../objects/volumes/annotations.ts'
 import { hasLasted, subjectOf } from './answer.ts'
@@ -22,9 +23,6 @@ const ownFinalizers: ReadonlyMap<string, string> = new Map([
   ['batch.kubernetes.io/job-tracking', 'It is deleted when its Job has counted it.'],
 ])
 
-/** A name as a shell takes it: names of roles may hold nearly anything. */
-const quoted = (name: string): string => (/^[\w.:/-]+$/.test(name) ? name : `'${name.replaceAll("'", "'\\''")}'`)
-
 /** What holds an object that is being deleted; nothing for any other. */
 export function finalizerCauses(kind: Kind, { metadata }: Item, nowMs: number): readonly Cause[] {
   const { deletionTimestamp, finalizers = [], name = '', namespace } = metadata
@@ -33,7 +31,7 @@ export function finalizerCauses(kind: Kind, { metadata }: Item, nowMs: number): 
   const what = `It is being deleted and waits for the ${finalizers.length === 1 ? 'finalizer' : 'finalizers'} ${listed(finalizers)}`
   const foreign = finalizers.findIndex((one) => !ownFinalizers.has(one))
   if (foreign < 0) return [found('finalizer-pending', what, finalizers.map((one) => ownFinalizers.get(one)).join(' '))]
-  const target = `${quoted(`${fullResource(kind)}/${name}`)}${namespace === undefined ? '' : ` -n ${namespace}`}`
+  const target = `${shellWord(`${fullResource(kind)}/${name}`)}${namespace === undefined ? '' : ` -n ${namespace}`}`
   const patch = `kubectl patch ${target} --type json -p '[{"op":"remove","path":"/metadata/finalizers/${foreign}"}]'`
   const remedy = `Check that the controller of ${finalizers[foreign]} is running. To skip its cleanup: ${patch}`
   return [found('finalizer-pending', what, remedy)]

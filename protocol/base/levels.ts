@@ -61,3 +61,6 @@ export const lowMemoryKeysLevel = 11
 
 /** Every member refuses revoked certificates, and the tokens that were revoked with a kubeconfig. */
 export const revocationLevel = 12
+
+/** Every member keeps a confined project within its grants. */
+export const grantsLevel = 12

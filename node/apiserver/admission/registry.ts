@@ -11,6 +11,7 @@ import { mountableSecrets } from './mountable-secrets.ts'
 import { namespaceProtection } from './namespace-protection.ts'
 import { nodeRestriction } from './node-restriction.ts'
 import { podSecurity } from './pod-security.ts'
+import { confinedDefaults, grantsSetting, projectGrants } from './pods/confinement.ts'
 import { earlierPods } from './pods/earlier-pods.ts'
 import { laterValues } from './pods/later-values.ts'
 import { withProtectedMarks } from './pods/marks.ts'
@@ -30,15 +31,16 @@ import type { AdmissionPlugin, AdmissionRequest, AdmissionWorld } from './types.
 /** They see an object a second time if a webhook or a policy has changed it. */
 const plugins: readonly AdmissionPlugin[] = [
   namespaceProtection, limitRanger, nodeRestriction, serviceAccount, defaultTolerations, priority, oneDefaultPriority, runtimeClass, defaultIngressClass, defaultStorageClass,
-  claimResize, rbacEscalation, certificateRequests, podTopologyLabels, earlierPods,
+  claimResize, rbacEscalation, certificateRequests, podTopologyLabels, earlierPods, confinedDefaults,
 ]
 
 /** Those of them that protect. Webhooks and policies have the last word in the second round, so these see what that has left. */
-const guards: readonly AdmissionPlugin[] = [limitRanger, nodeRestriction, oneDefaultPriority, claimResize, rbacEscalation, certificateRequests]
+const guards: readonly AdmissionPlugin[] = [limitRanger, nodeRestriction, oneDefaultPriority, claimResize, rbacEscalation, certificateRequests, confinedDefaults]
 
 /** Those that only judge, and see the object as it would be stored. */
 const judges: readonly AdmissionPlugin[] = [
   teamSettings, mountableSecrets, podSecurity, podResize, runtimeOverhead, laterValues, claimWarnings, serviceRanges, deviceClaims,
+  grantsSetting, projectGrants,
 ]
 
 /** Whether the cluster has any such configuration that may be for the request. What asks them is loaded with the first. */

@@ -30,6 +30,10 @@ function recordOf(bytes: Uint8Array): KubeconfigRecord {
   return record
 }
 
+/** All that the state has, also those that have expired. */
+export const storedKubeconfigs = (store: Pick<Storage['store'], 'range'>): readonly KubeconfigRecord[] =>
+  store.range(prefix).items.map(({ value }) => recordOf(value))
+
 /** Whether a token has the form of these. */
 export const isPersonalToken = (token: string): boolean => token.startsWith('shoal.')
 
@@ -51,7 +55,7 @@ export class Kubeconfigs {
 
   /** All that this peer knows, also those that have expired. */
   all(): readonly KubeconfigRecord[] {
-    return this.#storage.store.range(prefix).items.map(({ value }) => recordOf(value))
+    return storedKubeconfigs(this.#storage.store)
   }
 
   byId(id: string): KubeconfigRecord | undefined {

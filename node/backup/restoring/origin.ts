@@ -1,12 +1,14 @@
 // What a backup says about the cluster that made it: where that responds if it still runs, and what its successor has
 // to take over. Pure.
 import type { Origin } from '../../base/restoring/status.ts'
+import { shellWord } from '../../base/findings/shell-word.ts'
 import { someOf } from '../../base/many.ts'
 import type { ConfigMap, Endpoints, Node } from '../../objects/generated/core-v1.ts'
 import type { Ingress } from '../../objects/generated/networking-v1.ts'
 import type { RoleBinding } from '../../objects/generated/rbac-v1.ts'
 import { withoutGuests } from '../../objects/guest-nodes.ts'
 import { internalAddress } from '../../objects/node-address.ts'
+import { projectRole } from '../../objects/team/grants.ts'
 import { kubeconfigUserAnnotation } from '../../objects/team/settings.ts'
 import { dnsKey, readDnsStatus } from '../../public-dns/model/status.ts'
 import type { Backup } from '../file/types.ts'
@@ -37,8 +39,6 @@ function endpointsIn(backup: Backup): readonly string[] {
     .flatMap((address) => [`${address}:${apiPort}`, `${address}:${httpsPort}`])
 }
 
-const quoted = (word: string): string => (/^[\w@.:-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`)
-
 /** Backups have no personal kubeconfigs, but they have the role bindings of each. */
 function kubeconfigTasks(backup: Backup): readonly string[] {
   const bindings = ['clusterrolebindings', 'rolebindings'].flatMap((resource) =>
@@ -50,7 +50,10 @@ function kubeconfigTasks(backup: Backup): readonly string[] {
     if (first === undefined || user === undefined) return []
     const namespaces = same.flatMap(({ metadata }) => metadata.namespace ?? [])
     const scope = namespaces.length === 0 ? '' : ` --namespace ${namespaces.join(',')}`
-    return `${user} needs a new kubeconfig: shoal user add ${quoted(user)} --role ${quoted(first.roleRef.name)}${scope}`
+    const role = first.roleRef.name
+    const isOfProject = role === projectRole && namespaces.length === 1
+    const flags = isOfProject ? `--project ${namespaces[0]}` : `--role ${shellWord(role)}${scope}`
+    return `${user} needs a new kubeconfig: shoal user add ${shellWord(user)} ${flags}`
   })
 }
 

@@ -15,6 +15,9 @@ export const findingCodes = {
     'check-failed': 'One of the checks could not run.',
     'not-permitted': 'You lack the permission to read an object, so it was not checked.',
     'too-many-problems': 'There are more open problems than the history records.',
+    'role-unconfined':
+      'A user with a role in one namespace can run privileged Pods, which amounts to root on every node.',
+    'grant-unconfined': 'A grant or a service account lets the users of a confined project reach beyond it.',
     'finalizer-pending': 'A finalizer blocks the deletion of an object.',
     'namespace-terminating': 'A namespace is being deleted, and is not empty yet.',
     'namespace-failing': 'Objects in the namespace have problems.',

@@ -31,3 +31,10 @@ export const noSuchKubeconfig = defineError<{ readonly name: string }>({
   message: ({ name }) => `no valid kubeconfig has the name or id ${JSON.stringify(name)}`,
   remedy: '`shoal user list` shows the valid kubeconfigs.',
 })
+
+/** Revoking the grant would leave Pods that use it, and that could not be replaced. */
+export const grantInUse = defineError<{ readonly objects: string }>({
+  code: 'SHOAL_GRANT_IN_USE',
+  message: ({ objects }) => `nothing was revoked, because a grant is in use by ${objects}`,
+  remedy: 'Deploy the project without it, or delete these objects. Try again when their Pods have ended.',
+})

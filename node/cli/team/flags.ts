@@ -10,6 +10,7 @@ export const addressFlag = [
 
 /** The flags of `shoal user add`. */
 export const userAddFlags = [
+  ['--project <name>', 'limit the user to this project, and confine it to its grants; may be repeated', 'repeatable'],
   ['--role <name>', 'view, edit, admin, cluster-admin, or a role of your own', 'repeatable'],
   [
     '-n, --namespace <name>',

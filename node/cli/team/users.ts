@@ -8,6 +8,7 @@ import type { Client } from '../../client/client.ts'
 import { objectsIn, stringIn } from '../../objects/access.ts'
 import type { ClusterRoleBinding, RoleBinding } from '../../objects/generated/rbac-v1.ts'
 import type { JsonObject } from '../../objects/json.ts'
+import { projectRole } from '../../objects/team/grants.ts'
 import {
   kubeconfigGroup,
   kubeconfigMostSeconds,
@@ -18,7 +19,9 @@ import type { Connection } from '../deploying/connection.ts'
 import { badArgument } from '../errors.ts'
 import type { CliContext } from '../verb.ts'
 import type { UserAddFlags } from './flags.ts'
+import { confineProject } from './grants.ts'
 import { addressFor, kubeconfigText } from './kubeconfig-text.ts'
+import { rootWarning, type ScopedRole, scopeOf } from './scope.ts'
 import { askJson, askNewPath } from './settings.ts'
 
 const rbac = 'rbac.authorization.k8s.io'
@@ -26,13 +29,6 @@ const rbac = 'rbac.authorization.k8s.io'
 const idLabel = 'shoal.dev/kubeconfig'
 
 type Binding = ClusterRoleBinding | RoleBinding
-
-/** A role, in a namespace or everywhere. */
-interface Grant {
-  readonly kind: 'ClusterRole' | 'Role'
-  readonly role: string
-  readonly namespace: string | undefined
-}
 
 /** The ID of a binding's kubeconfig. */
 export const idOf = ({ metadata }: Binding): string => metadata.labels?.[idLabel] ?? ''
@@ -68,8 +64,8 @@ export async function tidyBindings(connection: Connection): Promise<void> {
 }
 
 /** In a namespace its own Role comes before a ClusterRole of that name. */
-async function grantOf(client: Client, role: string, namespace: string | undefined): Promise<Grant> {
-  if (namespace !== undefined) {
+async function scopedRoleOf(client: Client, role: string, namespace: string | undefined): Promise<ScopedRole> {
+  if (namespace !== undefined && role !== projectRole) {
     const place =
       namespace === ''
         ? undefined
@@ -87,7 +83,7 @@ async function grantOf(client: Client, role: string, namespace: string | undefin
   })
 }
 
-async function bind(client: Client, id: string, user: string, { kind, role, namespace }: Grant): Promise<void> {
+async function bind(client: Client, id: string, user: string, { kind, role, namespace }: ScopedRole): Promise<void> {
   const group = kubeconfigGroup(id)
   const metadata = {
     name: group,
@@ -128,20 +124,19 @@ export async function addUser(
   flags: UserAddFlags,
 ): Promise<void> {
   const { client, transport, access } = connection
-  const [role = '', ...moreRoles] = flags.role ?? []
-  if (role === '' || moreRoles.length > 0)
-    throw badArgument.make({ argument: 'user add', expected: 'one --role, such as view, edit, admin or cluster-admin' })
-  const places = [...new Set((flags.namespace ?? []).flatMap((names) => names.split(',')))]
+  const { role, places } = scopeOf(flags)
   const body = { user, groups: flags.group ?? [], seconds: secondsOf(flags) }
   const server = addressFor(context, access, flags)
   await tidyBindings(connection)
-  const grants = await Promise.all(
-    (places.length === 0 ? [undefined] : places).map((namespace) => grantOf(client, role, namespace)),
+  if (role === projectRole) for (const project of places) await confineProject(context, client, project)
+  const scoped = await Promise.all(
+    (places.length === 0 ? [undefined] : places).map((namespace) => scopedRoleOf(client, role, namespace)),
   )
+  const warnings = await Promise.all(scoped.map((one) => rootWarning(client, user, one)))
   const made = await askJson(transport, { method: 'POST', path: teamPaths.users, body })
   const id = stringIn(made, 'id')
   try {
-    for (const grant of grants) await bind(client, id, user, grant)
+    for (const one of scoped) await bind(client, id, user, one)
   } catch (error) {
     await revoke(connection, id)
     throw error
@@ -156,4 +151,5 @@ export async function addUser(
   context.err(
     `${user} has the role ${role} ${placesText(places)} until ${stringIn(made, 'expires')}. \`shoal user revoke ${id}\` takes it back.`,
   )
+  for (const warning of warnings) if (warning !== undefined) context.err(warning)
 }

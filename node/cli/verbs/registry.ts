@@ -28,6 +28,7 @@ import { cpVerb, execVerb, portForwardVerb, runVerb } from './services/access.ts
 import { lsVerb, psVerb, restartVerb, scaleVerb, startVerb, stopVerb } from './services/lifecycle.ts'
 import { simVerb } from './sim.ts'
 import { auditVerbs } from './team/audit.ts'
+import { grantVerb } from './team/grant.ts'
 import { oidcVerbs } from './team/oidc.ts'
 import { userVerbs } from './team/user.ts'
 import { tokenCreateVerb, tokenDeleteVerb, tokenListVerb } from './token.ts'
@@ -135,7 +136,7 @@ export const verbGroups: readonly VerbGroup[] = [
       audit: 'configure and read the audit log',
       keys: "manage the cluster's signing and encryption keys",
     },
-    verbs: [kubeconfigVerb, ...userVerbs, ...oidcVerbs, ...auditVerbs, keysRotateVerb],
+    verbs: [kubeconfigVerb, ...userVerbs, grantVerb, ...oidcVerbs, ...auditVerbs, keysRotateVerb],
   },
   { title: 'Local clusters and development', verbs: [upVerb, demoVerb, downVerb, machineVerb, simVerb, benchVerb] },
   {

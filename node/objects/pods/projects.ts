@@ -15,6 +15,8 @@ export const oneOffLabel = 'shoal.dev/one-off'
 export const stoppedKey = 'shoal.dev/stopped'
 /** On the Pods of a service with `depends_on.restart`: a hash of the Pod templates of those dependencies. */
 export const restartsWithAnnotation = 'shoal.dev/restarts-with'
+/** On the Pods in a network that projects share: the start of a label that ends with the network's name. */
+export const sharedNetworkPrefix = 'network.shoal.dev/'
 
 /** The name of the port to which a project's Ingress leads, in Pods and in Services. */
 export const webPortName = 'http'

@@ -17,7 +17,8 @@ const quoted = (names: readonly string[]): string => names.map((name) => `"${nam
 const distinct = (texts: readonly string[]): readonly string[] => [...new Set(texts)].sort()
 const plural = (word: string, items: readonly unknown[]): string => (items.length === 1 ? word : `${word}s`)
 const uses = (items: readonly unknown[]): string => (items.length === 1 ? 'uses' : 'use')
-const containersOf = (pod: JsonObject): readonly JsonObject[] => ['initContainers', 'containers', 'ephemeralContainers'].flatMap((list) => objectsIn(pod, 'spec', list))
+/** Including init and ephemeral containers. */
+export const containersOf = (pod: JsonObject): readonly JsonObject[] => ['initContainers', 'containers', 'ephemeralContainers'].flatMap((list) => objectsIn(pod, 'spec', list))
 const contextOf = (one: JsonObject): JsonObject => objectIn(one, 'securityContext')
 const podContext = (pod: JsonObject): JsonObject => objectIn(pod, 'spec', 'securityContext')
 
@@ -79,7 +80,8 @@ const appArmor: Check = (pod) => {
   return all.length === 0 ? undefined : [plural('forbidden AppArmor profile', values), `${all.join(' and ')} must not set AppArmor profile type to ${quoted(values)}`]
 }
 
-const defaultCapabilities = [
+/** Those that the baseline level allows adding. */
+export const defaultCapabilities = [
   'AUDIT_WRITE', 'CHOWN', 'DAC_OVERRIDE', 'FOWNER', 'FSETID', 'KILL', 'MKNOD', 'NET_BIND_SERVICE', 'SETFCAP', 'SETGID', 'SETPCAP', 'SETUID', 'SYS_CHROOT',
 ]
 

@@ -14,7 +14,7 @@ const addVerb = defineVerb({
   changes: true,
   flags: userAddFlags,
   examples: [
-    'shoal user add ann --role edit -n shop --for 90d > ann.kubeconfig',
+    'shoal user add ann --project shop --for 90d > ann.kubeconfig',
     'shoal user add auditor --role view --for 8h > auditor.kubeconfig',
   ],
   run: connected(async ({ context, connection, args: [name], flags }) =>

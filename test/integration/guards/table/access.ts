@@ -152,6 +152,17 @@ export const accessGuards: readonly Guard<NodeBench>[] = [
     },
   },
   {
+    command: 'grant',
+    args: 'granted privileged',
+    role,
+    effect: 'lets a confined project run privileged Pods',
+    arrange: async (node) => {
+      const labels = { 'app.kubernetes.io/managed-by': 'shoal', 'app.kubernetes.io/part-of': 'granted' }
+      await node.client.resource(namespaces).create({ metadata: { name: 'granted', labels } })
+      return node.changes('/api/v1/namespaces/granted')
+    },
+  },
+  {
     command: 'oidc remove',
     role,
     effect: "ends the sessions of a provider's users",
