@@ -7,9 +7,10 @@ import type { Family } from '../../../node/objects/services/ip-families.ts'
 import { releasedCommit } from '../../runner/commits.ts'
 import { firewallPart, reachesPlainPod } from '../../support/access/firewall.ts'
 import { compareWithScan, listedPorts } from '../../support/access/scan.ts'
+import { tenantPart } from '../../support/access/tenant.ts'
 import { actors, type Part, World } from '../../support/access/world.ts'
 
-const partMakers: readonly ((world: World) => Part)[] = [firewallPart]
+const partMakers: readonly ((world: World) => Part)[] = [firewallPart, tenantPart]
 const families = ['IPv4', 'IPv6'] as const
 
 /** The first word of each cell, by the text of the first column. */

@@ -7,6 +7,7 @@ import type {
   NetworkPolicyPeer,
   NetworkPolicyPort,
 } from '../../../objects/generated/networking-v1.ts'
+import { sharedNetworkPrefix } from '../../../objects/pods/projects.ts'
 import { excludePodsAnnotation } from '../../../objects/services/allowed-clients.ts'
 import type { Service } from '../../compose/types.ts'
 import type { Converting } from '../converting.ts'
@@ -32,7 +33,7 @@ export function networkLabels({ networks }: Service, { project }: Converting): R
     networks.flatMap((key) => {
       const network = project.networks.get(key)
       const isShared = network !== undefined && (network.external || network.hasOwnName)
-      return isShared ? [[`network.shoal.dev/${objectName(network.name)}`, 'member']] : []
+      return isShared ? [[sharedNetworkPrefix + objectName(network.name), 'member']] : []
     }),
   )
 }
