@@ -12,7 +12,7 @@ import { stateOf } from '../control/fresh-routes.ts'
 import type { Location } from '../tunnel/member/location.ts'
 import { statusOf } from '../control/status.ts'
 import { withOwnPrograms } from '../control/program-findings.ts'
-import { answerSurvey, surveyExposure } from '../control/exposure/survey.ts'
+import { answerSurvey, surveyExposure } from '../control/pod-network/survey.ts'
 import { survivorRoutes } from '../control/survivor-routes.ts'
 
 export interface WitnessParts {

@@ -5,6 +5,7 @@ import { type Hook, sees } from '../../network/firewall/plan.ts'
 import type { ListedChain } from '../../network/firewall/reading.ts'
 import { mayAdmit, type Packet } from '../../network/firewall/verdict.ts'
 import type { Backend } from '../../network/proxy/model.ts'
+import { isGlobalIpv6 } from '../../objects/services/allowed-clients.ts'
 import { familyOf } from '../../objects/services/ip-families.ts'
 
 /** A socket or a rule that takes connections. */
@@ -57,7 +58,7 @@ function listensAt(listener: Listener, { device, address }: OuterAddress): boole
 }
 
 function networkOf({ address, isForwardedTo }: OuterAddress): OpenPort['network'] {
-  const isGlobal = familyOf(address) === 'IPv4' ? isPublic(address) : /^[23][\da-f]{3}:/.test(address)
+  const isGlobal = familyOf(address) === 'IPv4' ? isPublic(address) : isGlobalIpv6(address)
   return isGlobal || isForwardedTo ? 'Internet' : 'LAN'
 }
 

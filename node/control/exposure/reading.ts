@@ -4,6 +4,7 @@ import type { OpenPort } from '../../base/findings/exposure.ts'
 import { ingressClasses, ingresses, nodes, pods } from '../../client/resource-types.ts'
 import { readAnnotations } from '../../ingress/model/ingress/annotations.ts'
 import { ingressPorts } from '../../ingress/port-claims.ts'
+import { clientsPort } from '../../network/clients/rules.ts'
 import { commandFailed } from '../../network/errors.ts'
 import { readFirewalls } from '../../network/firewall/reading.ts'
 import { commandTimeoutMs } from '../../network/limits.ts'
@@ -12,6 +13,7 @@ import { webPorts } from '../../network/proxy/port-claims.ts'
 import { addressText } from '../../objects/address-ranges.ts'
 import type { Pod } from '../../objects/generated/core-v1.ts'
 import { isOnInternet } from '../../objects/node-address.ts'
+import { allowsSite, noClients } from '../../objects/services/allowed-clients.ts'
 import { isOwnIngress } from '../../objects/services/ingress-class.ts'
 import { expecting } from '../../platform/failures.ts'
 import { interfacesNow } from '../../platform/kernel/interfaces.ts'
@@ -45,6 +47,8 @@ async function readSockets(ownPods: readonly Pod[]): Promise<readonly Listener[]
   const found: Listener[] = []
   for (const [, protocol = '', address = '', device, number, program = 'kernel', pid] of listed.matchAll(socketLine)) {
     const port = Number(number)
+    // The proxy's table admits only other nodes there.
+    if (port === clientsPort && pid === undefined) continue
     const pod = pid === undefined ? undefined : await podOf(pid, ownPods)
     const owner =
       pod === undefined ? { project: '', openedBy: Number(pid) === process.pid ? 'shoal' : program } : ofPod(pod)
@@ -52,6 +56,9 @@ async function readSockets(ownPods: readonly Pod[]): Promise<readonly Listener[]
   }
   return found
 }
+
+const outerRanges = (ranges: readonly string[] | undefined): readonly string[] | undefined =>
+  ranges?.filter((range) => `${range}/32` !== noClients)
 
 /** The Ingresses and Gateways behind a socket. */
 function entrancesAt(socket: Listener, { informers }: Served): readonly Listener[] {
@@ -63,7 +70,8 @@ function entrancesAt(socket: Listener, { informers }: Served): readonly Listener
     .map((ingress) => {
       const hosts = new Set((ingress.spec?.rules ?? [{}]).map(({ host }) => host ?? '*'))
       const { allowed } = readAnnotations(ingress, classes).settings.request
-      const sources = allowed?.map(({ first, last }) => [...new Set([first, last])].map(addressText).join('-'))
+      const ranges = allowed?.map(({ first, last }) => [...new Set([first, last])].map(addressText).join('-'))
+      const sources = outerRanges(ranges)?.concat(allowsSite(ingress.metadata) ? ['its site'] : [])
       return { project: ingress.metadata.namespace ?? '', openedBy: `Ingress for ${[...hosts].join(', ')}`, sources }
     })
   const ofGateways = ingressPorts
@@ -82,7 +90,8 @@ function proxied({ rulesByOwner }: Served, ownPods: readonly Pod[]): readonly Li
       const hasBackend = ({ status }: Pod): boolean => (status?.podIPs ?? []).some(({ ip }) => ip === backend.address)
       const pod = key === '' ? ownPods.find(hasBackend) : undefined
       const owner = pod === undefined ? { project, openedBy: `Service ${name}` } : ofPod(pod)
-      return { ...frontend, address: anyAddress[frontend.address] ?? frontend.address, backend, sources, ...owner }
+      const address = anyAddress[frontend.address] ?? frontend.address
+      return { ...frontend, ...owner, address, backend, sources: outerRanges(sources) }
     }),
   )
 }

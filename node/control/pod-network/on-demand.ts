@@ -3,7 +3,7 @@ import type { PeerId } from '../../../protocol/base/ids.ts'
 import type { PodNetworkCheck } from '../../base/control.ts'
 import type { NodeExposure } from '../../base/findings/exposure.ts'
 import { parseObject } from '../../peer/records.ts'
-import { answerSurvey, surveyExposure } from '../exposure/survey.ts'
+import { answerSurvey, surveyExposure } from './survey.ts'
 import type { Probes } from './probes.ts'
 import { type CheckDeps, steps } from './types.ts'
 

@@ -6,7 +6,7 @@ import { messageOf } from '../../base/errors.ts'
 import type { NodeExposure, OpenPort } from '../../base/findings/exposure.ts'
 import type { Network } from '../../network/network.ts'
 import { isObject, type Json, parseObject, strings } from '../../peer/records.ts'
-import type { CheckDeps } from '../pod-network/types.ts'
+import type { CheckDeps } from './types.ts'
 
 /** What the survey needs of the daemon. A witness has no network. */
 export interface SurveyDeps extends Pick<CheckDeps, 'peer'> {
@@ -23,7 +23,7 @@ async function ownAnswer({ peer, network }: SurveyDeps): Promise<Json> {
   if (network !== undefined && served === undefined) return { refused: 'its Pod network is not up' }
   const self = peer.peers().find((record) => record.peer === peer.peerId)
   try {
-    const { readOpenPorts } = await import('./reading.ts')
+    const { readOpenPorts } = await import('../exposure/reading.ts')
     const ports = await readOpenPorts(self?.name ?? '', served)
     return { ports: gzipSync(JSON.stringify(ports)).toString('base64') }
   } catch (error) {
@@ -64,7 +64,7 @@ function exposureIn(node: string, { ports, refused }: Json): NodeExposure {
 /** Of the nodes that `shoal doctor` examines. A guest or a witness lists only its own. */
 export async function surveyExposure(deps: SurveyDeps): Promise<readonly NodeExposure[]> {
   const { peer } = deps
-  const { askOther } = await import('../pod-network/check.ts')
+  const { askOther } = await import('./check.ts')
   const self = peer.peers().find((record) => record.peer === peer.peerId)
   if (self === undefined) return []
   const others = isTrusted(self) ? peer.survivors.examined().asked : []

@@ -2,7 +2,7 @@
 import { deepEqual, equal } from 'node:assert/strict'
 import { gzipSync } from 'node:zlib'
 import { exposureLines } from '../../../../node/cli/doctor/exposure-lines.ts'
-import { answerSurvey, type SurveyDeps, surveyExposure } from '../../../../node/control/exposure/survey.ts'
+import { answerSurvey, type SurveyDeps, surveyExposure } from '../../../../node/control/pod-network/survey.ts'
 
 const web = { port: '8080/tcp', family: 'IPv4', network: 'LAN', only: [], project: 'shop', openedBy: 'Service web' }
 const packed = (...ports: readonly object[]): string =>
@@ -28,7 +28,7 @@ function depsOf(self: string): SurveyDeps {
   return { peer, network: { served: () => undefined } }
 }
 
-describe('control / exposure / survey', () => {
+describe('control / pod network / survey', () => {
   it('prints the ports, and names each node whose ports are unknown', async () => {
     const lines = exposureLines(await surveyExposure(depsOf('own')))
     deepEqual(
