@@ -6,11 +6,12 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { Family } from '../../../node/objects/services/ip-families.ts'
 import { releasedCommit } from '../../runner/commits.ts'
 import { firewallPart, reachesPlainPod } from '../../support/access/firewall.ts'
+import { portsPart } from '../../support/access/ports.ts'
 import { compareWithScan, listedPorts } from '../../support/access/scan.ts'
 import { tenantPart } from '../../support/access/tenant.ts'
 import { actors, type Part, World } from '../../support/access/world.ts'
 
-const partMakers: readonly ((world: World) => Part)[] = [firewallPart, tenantPart]
+const partMakers: readonly ((world: World) => Part)[] = [firewallPart, portsPart, tenantPart]
 const families = ['IPv4', 'IPv6'] as const
 
 /** The first word of each cell, by the text of the first column. */
