@@ -5,13 +5,14 @@ import { readFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Family } from '../../../node/objects/services/ip-families.ts'
 import { releasedCommit } from '../../runner/commits.ts'
+import { adminsPart } from '../../support/access/admins.ts'
 import { firewallPart, reachesPlainPod } from '../../support/access/firewall.ts'
 import { portsPart } from '../../support/access/ports.ts'
 import { compareWithScan, listedPorts } from '../../support/access/scan.ts'
 import { tenantPart } from '../../support/access/tenant.ts'
 import { actors, type Part, World } from '../../support/access/world.ts'
 
-const partMakers: readonly ((world: World) => Part)[] = [firewallPart, portsPart, tenantPart]
+const partMakers: readonly ((world: World) => Part)[] = [firewallPart, portsPart, tenantPart, adminsPart]
 const families = ['IPv4', 'IPv6'] as const
 
 /** The first word of each cell, by the text of the first column. */

@@ -11,7 +11,8 @@ import type { Part, World } from './world.ts'
 const refusal = /has no grant for|cannot \w+ resource/
 const netRawBit = 1 << 13
 
-const kubeconfigOf = (world: World): string => join(world.folder, 'blog.kubeconfig')
+/** The file with the project's credential. */
+export const kubeconfigOf = (world: World): string => join(world.folder, 'blog.kubeconfig')
 
 const kubectl = (world: World, ...args: readonly string[]): Promise<CommandResult> =>
   world.cluster.kubectl.run(['--kubeconfig', kubeconfigOf(world), ...args])
