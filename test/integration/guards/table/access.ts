@@ -1,4 +1,8 @@
 // The commands that give out or revoke credentials, delete settings, or look into containers and logs.
+import { X509Certificate } from 'node:crypto'
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { parseKubeconfig } from '../../../../node/cli/kubeconfig.ts'
 import { ifNotFound } from '../../../../node/client/errors.ts'
 import {
   configMaps,
@@ -8,6 +12,7 @@ import {
   secrets,
   serviceAccounts,
 } from '../../../../node/client/resource-types.ts'
+import { certificateId } from '../../../../node/identity/credentials.ts'
 import { secretOf } from '../../../../node/notify/model/receivers.ts'
 import { listInvitations } from '../../../../node/peer/joining/invitations.ts'
 import { readDnsSettings, settingsData } from '../../../../node/public-dns/model/settings.ts'
@@ -160,6 +165,20 @@ export const accessGuards: readonly Guard<NodeBench>[] = [
       const labels = { 'app.kubernetes.io/managed-by': 'shoal', 'app.kubernetes.io/part-of': 'granted' }
       await node.client.resource(namespaces).create({ metadata: { name: 'granted', labels } })
       return node.changes('/api/v1/namespaces/granted')
+    },
+  },
+  {
+    command: 'user revoke',
+    args: '$ID --kubeconfig own.kubeconfig',
+    needs: ['--yes'],
+    effect: 'revokes the admin kubeconfig in use',
+    arrange: async ({ users, api }) => {
+      const { ca, certificate = '', key = '' } = await parseKubeconfig(await users.shoal('kubeconfig'), 'own')
+      const own = { certificate, privateKey: key }
+      api.server.renew({ ...(await api.serving()), clientCa: api.authority.certificate + ca })
+      writeFileSync(join(users.folder, 'own.kubeconfig'), api.kubeconfig(own))
+      users.variables.set('$ID', certificateId(new X509Certificate(certificate)))
+      return async () => (await api.http('GET', '/api', { as: own })).status === 401
     },
   },
   {
