@@ -37,6 +37,7 @@ import type { ServeCommand } from '../kubelet/server/access.ts'
 import type { Kubelet, ServerCertificates } from '../kubelet/types.ts'
 import { addressAnnotations, withClientsFeature } from '../network/clients/node-report.ts'
 import { Network } from '../network/network.ts'
+import { gatewayOf } from '../network/overlay/ranges.ts'
 import { repairCniFiles } from '../network/overlay/cni-repair.ts'
 import type { Pod } from '../objects/generated/core-v1.ts'
 import { followerLabel, guestLabel } from '../objects/guest-nodes.ts'
@@ -215,6 +216,11 @@ export async function runMachine(
   })
   // Without the tunnel, other nodes connect to the outside address.
   const isKubeletPrivate = !options.kubeletListenAll && !location.internal().includes(location.outside())
+  // `shoal doctor` on other nodes connects to the kubelet there.
+  const bridgeAddress = (): string | undefined => {
+    const podCidr = nodeCache.get(name)?.spec?.podCIDR
+    return podCidr === undefined ? undefined : gatewayOf(podCidr)
+  }
   const kubelet: Kubelet = createKubelet(
     {
       transport: api.node,
@@ -307,7 +313,7 @@ export async function runMachine(
       ctrPath: 'ctr',
       port: options.kubeletPort,
       listenAddress: isKubeletPrivate ? '127.0.0.1' : undefined,
-      moreListenAddresses: isKubeletPrivate ? location.internal() : [],
+      moreListenAddresses: isKubeletPrivate ? [...location.internal().map((own) => () => own), bridgeAddress] : [],
       certificates: kubeletCertificates(peer.identity),
       rootless: options.rootless,
       cgroupParent: options.cgroupRoot,

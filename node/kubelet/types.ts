@@ -133,7 +133,7 @@ export interface KubeletOptions {
   /** Address on which the server listens; all addresses when absent. */
   readonly listenAddress: string | undefined
   /** Further ones, which the machine may get only later. */
-  readonly moreListenAddresses?: readonly string[]
+  readonly moreListenAddresses?: readonly (() => string | undefined)[]
   readonly certificates: ServerCertificates | undefined
   /** Without root there are no control groups: limits are not enforced. */
   readonly rootless: boolean

@@ -45,7 +45,7 @@ export function waysFrom(self: string, nodes: readonly Node[], api: readonly End
       return [
         ...(kubelet === undefined ? [] : [{ node: name, address, port: kubelet, through: 'kubelet' } as const]),
         ...(apiPort === undefined ? [] : [{ node: name, address, port: apiPort, through: 'api' } as const]),
-        // The kubelet answers at all of its machine's addresses, so also at one that is reached as Pods are.
+        // The kubelet also answers at the address of its bridge, which is reached as Pods are.
         ...(kubelet === undefined || spec?.podCIDR === undefined
           ? []
           : [{ node: name, address: gatewayOf(spec.podCIDR), port: kubelet, through: 'tunnel' } as const]),

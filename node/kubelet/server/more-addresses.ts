@@ -1,30 +1,39 @@
-// Lets a server take connections at further addresses. The tunnel's addresses may not exist yet when the kubelet
-// starts, so each is tried until it can be bound.
+// Lets a server take connections at further addresses. Those of the tunnel and of the Pods' bridge may not exist yet
+// when the kubelet starts, so each is tried until it can be bound.
 import { createServer, type Server } from 'node:net'
-import { BackOff } from '../../base/back-off.ts'
 import type { Clock, Timer } from '../../base/clock.ts'
 import type { Logger } from '../../base/logger.ts'
 import { callerSilentMs } from '../limits.ts'
 
-const retryLimits = { firstMs: 200, maxMs: 5_000 }
+const retryMs = 200
+/** A Node that is created again can get another Pod range. */
+const recheckMs = 10_000
 
-/** Passes the connections at `address` to `server`. Returns a function that stops listening. */
+/** Passes the connections at an address, once it is known, to `server`. Returns a function that stops listening. */
 export function alsoListen(
   { clock, logger }: { readonly clock: Clock; readonly logger: Logger },
   server: Server,
-  address: { readonly host: string; readonly port: number },
+  { host, port }: { readonly host: () => string | undefined; readonly port: number },
 ): () => void {
-  const backOff = new BackOff(clock, retryLimits)
-  let retry: Timer | undefined
+  let timer: Timer | undefined
+  let current: string | undefined
+  const quietCodes = new Set<string | undefined>(['EADDRNOTAVAIL'])
   const listener = createServer({ noDelay: true, keepAlive: true, keepAliveInitialDelay: callerSilentMs })
   listener.on('connection', (socket) => server.emit('connection', socket))
-  listener.on('error', (error) => {
-    if (retry === undefined) logger.warn('the kubelet cannot accept connections at an address', { ...address, error })
-    if (!listener.listening) retry = clock.after(backOff.nextMs(), () => listener.listen(address))
+  listener.on('error', (error: NodeJS.ErrnoException) => {
+    if (!quietCodes.has(error.code)) logger.warn('the kubelet cannot accept connections at an address', { error })
+    quietCodes.add(error.code)
   })
-  listener.listen(address)
+  const reconcile = (): void => {
+    const previous = current
+    current = host()
+    if (listener.listening && current !== previous) listener.close()
+    if (!listener.listening && current !== undefined) listener.listen({ host: current, port })
+    timer = clock.after(listener.listening ? recheckMs : retryMs, reconcile)
+  }
+  reconcile()
   return () => {
-    retry?.cancel()
+    timer?.cancel()
     listener.close()
   }
 }

@@ -10,7 +10,7 @@ import { firewallPart, reachesPlainPod } from '../../support/access/firewall.ts'
 import { portsPart } from '../../support/access/ports.ts'
 import { compareWithScan, listedPorts } from '../../support/access/scan.ts'
 import { tenantPart } from '../../support/access/tenant.ts'
-import { actors, type Part, World } from '../../support/access/world.ts'
+import { type Actor, actors, type Part, World } from '../../support/access/world.ts'
 
 const partMakers: readonly ((world: World) => Part)[] = [firewallPart, portsPart, tenantPart, adminsPart]
 const families = ['IPv4', 'IPv6'] as const
@@ -29,18 +29,18 @@ const table = readTable()
 const expectedRow = (what: string, family: Family): readonly string[] | undefined =>
   table.get(what)?.map((cell) => cell.replace(family, 'yes').replace(/IPv\d/, 'no'))
 
-async function tryRow(parts: readonly Part[], what: string, family: Family): Promise<string[]> {
-  const cells: string[] = []
-  for (const actor of actors) {
+/** The actors try at the same time, since a dropped packet costs a timeout. */
+function tryRow(parts: readonly Part[], what: string, family: Family): Promise<string[]> {
+  const tryCell = async (actor: Actor): Promise<string> => {
     const answers = new Set<string>()
     for (const attempt of parts.flatMap(({ rows }) => rows[what]?.[actor] ?? []))
       answers.add((await attempt(family)) ? 'yes' : 'no')
-    cells.push([...answers].join(' and ') || 'n/a')
+    return [...answers].join(' and ') || 'n/a'
   }
-  return cells
+  return Promise.all(actors.map(tryCell))
 }
 
-function phase(title: string, world: World, parts: readonly Part[], begin: () => Promise<void>): void {
+function phase(title: string, parts: readonly Part[], begin: () => Promise<void>): void {
   describe(title, () => {
     before(begin)
     for (const family of families) {
@@ -72,12 +72,12 @@ function useWorld(commit?: string): { readonly world: World; readonly parts: rea
 
 describe('e2e / sites / access / a new cluster', () => {
   const { world, parts } = useWorld()
-  phase('at first', world, parts, () => world.cluster.favourPods())
-  phase('a second after a reload of the firewalls', world, parts, async () => {
+  phase('at first', parts, () => world.cluster.favourPods())
+  phase('a second after a reload of the firewalls', parts, async () => {
     for (const node of world.cluster.names) await world.reloadFirewall(node)
     await sleep(1_000)
   })
-  phase('after a reboot', world, parts, () => world.reboot())
+  phase('after a reboot', parts, () => world.reboot())
   scans(world)
 
   describe('without a firewall', () => {
@@ -94,6 +94,6 @@ describe('e2e / sites / access / a new cluster', () => {
 
 describe('e2e / sites / access / a cluster of the released version', () => {
   const { world, parts } = useWorld(releasedCommit)
-  phase('after the upgrade', world, parts, () => world.cluster.favourPods())
+  phase('after the upgrade', parts, () => world.cluster.favourPods())
   scans(world)
 })

@@ -16,7 +16,11 @@ const witness = `table inet scan {
 
 /** What `shoal doctor` lists for a node. */
 export async function listedPorts(world: World, node: string, family: Family): Promise<readonly OpenPort[]> {
-  const { exposure }: DoctorReport = JSON.parse((await world.shoal(['doctor', '--json'])).stdout)
+  const { exposure, findings }: DoctorReport = JSON.parse((await world.shoal(['doctor', '--json'])).stdout)
+  deepEqual(
+    findings.filter(({ level }) => level === 'broken'),
+    [],
+  )
   const own = exposure?.find((one) => one.node === node)
   ok(own !== undefined && 'ports' in own, JSON.stringify(exposure))
   return own.ports.filter((port) => port.family === family)

@@ -210,7 +210,10 @@ export class World {
     const serves = async (node: string): Promise<boolean> =>
       (await local.daemonState(node).catch(() => undefined))?.state === 'member'
     for (const node of names) await eventually(`${node} to serve`, () => serves(node), patienceMs)
-    await eventually('a healthy cluster', async () => (await this.shoal(['doctor'])).status === 0, patienceMs)
+    const untilMs = performance.now() + patienceMs
+    let doctor = await this.shoal(['doctor'])
+    while (doctor.status !== 0 && performance.now() < untilMs) doctor = await this.shoal(['doctor'])
+    stdoutOf(doctor)
   }
 
   /** Removes everything. The daemons' logs stay in `.cache/test-logs`. */
@@ -218,6 +221,8 @@ export class World {
     const logs = join(import.meta.dirname, '../../../.cache/test-logs')
     await mkdir(logs, { recursive: true })
     try {
+      // `start` has failed, and has said why.
+      if (this.cluster === undefined) return
       for (const node of this.cluster.names) await writeFile(join(logs, `access-${node}.log`), this.cluster.log(node))
       await this.cluster.purge()
     } finally {
