@@ -125,7 +125,7 @@ export async function runGrant(
   context: CliContext,
   client: Client,
   [project, ...given]: readonly [string, ...(readonly string[])],
-  flags: { readonly revoke?: boolean; readonly confine?: boolean },
+  flags: { readonly revoke?: true | undefined; readonly confine?: true | undefined },
 ): Promise<void> {
   if (flags.revoke === true && given.length === 0)
     throw badArgument.make({ argument: '--revoke', expected: 'the grants to revoke' })
