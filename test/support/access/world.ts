@@ -1,7 +1,8 @@
 // A rented server and a box at home, both with a firewall and both families of addresses, and the clients around them.
 // All of them are namespaces of `shoal up --homes`.
 import { equal } from 'node:assert/strict'
-import { mkdir, rm, writeFile } from 'node:fs/promises'
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Pod } from '../../../node/objects/generated/core-v1.ts'
 import { isPodTerminal } from '../../../node/objects/pods/lifecycle.ts'
@@ -76,13 +77,17 @@ export class World {
   readonly server = 'peer-1'
   readonly box = 'peer-2'
   cluster!: TestCluster
-  /** The sources that the daemons run. */
+  /** For the test's files. */
   folder = ''
+  /** The sources that the daemons run. Only an upgrade needs a copy, which has to be linked again. */
+  #checkout = join(import.meta.dirname, '../../..')
 
   /** Makes the cluster from this checkout, or from a commit. */
   async start(commit?: string): Promise<void> {
-    this.folder = await copyOfSources(commit)
-    this.cluster = await TestCluster.upFrom(this.folder, freshHome(), '--peers', '2', '--homes', 'public,restricted')
+    this.folder = await (commit === undefined ? mkdtemp(join(tmpdir(), 'shoal-access-')) : copyOfSources(commit))
+    if (commit !== undefined) this.#checkout = this.folder
+    stdoutOf(await run(join(this.#checkout, 'shoal'), ['link'], process.env, undefined, patienceMs))
+    this.cluster = await TestCluster.upFrom(this.#checkout, freshHome(), '--peers', '2', '--homes', 'public,restricted')
     const { stranger, office, lan } = sources
     await this.#addAddresses('internet', 'yard0', '2001:db8:1::1/64', stranger.IPv6, office.IPv4, office.IPv6)
     await this.#addAddresses({ routerOf: this.box }, 'lan', 'fd77:1::1/64', lan.IPv4, lan.IPv6)
@@ -121,7 +126,7 @@ export class World {
     // With the cluster's folder, a command could use a node's socket instead of the credential.
     const home = kubeconfig === undefined ? this.cluster.home : join(this.folder, 'no-home')
     const environment = { ...process.env, SHOAL_HOME: home, KUBECONFIG: kubeconfig ?? this.cluster.kubeconfig }
-    return run(join(this.folder, 'shoal'), args, environment, undefined, patienceMs)
+    return run(join(this.#checkout, 'shoal'), args, environment, undefined, patienceMs)
   }
 
   /** Deploys a compose file, and returns what the command has printed. */
