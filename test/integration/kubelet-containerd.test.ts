@@ -72,7 +72,7 @@ describe('integration / kubelet on containerd', function () {
     return found !== undefined && holds(found) ? found : undefined
   }, 20_000)
   const isReady = (found: Pod): boolean => found.status?.conditions?.some((each) => each.type === 'Ready' && each.status === 'True') === true
-  const ask = (path: string, client = certificates.admin): Promise<Answer> => new Promise((resolve, reject) => {
+  const ask = (path: string, client = certificates.root): Promise<Answer> => new Promise((resolve, reject) => {
     const outgoing = request({ host: '127.0.0.1', port: kubelet.port(), path, ...client, agent: false }, (response) => {
       const chunks: Buffer[] = []
       response.on('data', (chunk: Buffer) => chunks.push(chunk))
@@ -203,13 +203,14 @@ describe('integration / kubelet on containerd', function () {
     equal((await pod('quick'))?.status?.containerStatuses?.[0]?.containerID, before?.status?.containerStatuses?.[0]?.containerID)
   })
 
-  it('follows logs and lets only certificates of peers and administrators in', async () => {
+  it('follows logs and lets only root in while the API server approves nobody', async () => {
     equal((await ask('/containerLogs/default/quick/main')).text, 'up\n')
     const links = join(containerd.folder, 'container-logs')
     const link = readdirSync(links).find((name) => name.startsWith('quick_default_main-')) ?? ''
     match(readFileSync(join(links, link), 'utf8'), / stdout F up\n$/)
     equal((await ask('/containerLogs/default/quick/none')).status, 404)
     equal((await ask('/healthz', certificates.user)).status, 403)
+    equal((await ask('/healthz', certificates.admin)).status, 403)
     const following = ask('/containerLogs/default/quick/main?follow=true')
     await api.send({ method: 'DELETE', path: '/api/v1/namespaces/default/pods/quick', body: {} })
     equal((await following).text, 'up\n')
