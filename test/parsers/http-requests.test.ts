@@ -1,19 +1,11 @@
-// Properties of what the ingress proxy reads from clients itself: simple requests, PROXY headers and TLS server names.
+// Properties of what the ingress proxy reads from clients itself: PROXY headers and TLS server names.
 import { deepEqual, equal, ok } from 'node:assert/strict'
 import { isIP } from 'node:net'
 import fc from 'fast-check'
 import { readServerName } from '../../node/ingress/proxy/doors/client-hello.ts'
 import { readProxyHeader } from '../../node/ingress/proxy/doors/proxy-protocol.ts'
-import { readSimpleRequest } from '../../node/ingress/proxy/doors/simple-request.ts'
-import { requestsByNode } from '../support/ingress/node-parsers.ts'
-import { bytesOf, choice, forMutations, prototypeKey, sequence, several, someBytes, variableName } from './inputs.ts'
+import { bytesOf, choice, forMutations, sequence, several, someBytes, variableName } from './inputs.ts'
 import { forAll, itHolds } from './properties.ts'
-
-const field = choice('A: b c', 'B:', 'Connection: close', 'connection: keep-alive', sequence(prototypeKey, ':\t\xff '))
-const requests = {
-  valid: sequence(choice('GET', 'HEAD'), ' /a?b=%20 HTTP/1.1\r\nHost: a.test\r\n', several(field, '\r\n'), '\r\n\r\n'),
-  tokens: ['\r\n', ' ', '\t', ':', ',', '\r\nContent-Length: 1', '\r\nTransfer-Encoding: chunked', '\r\nUpgrade: a'],
-}
 
 const withLength = (text: string): string => String.fromCharCode(text.length >> 8, text.length & 0xff) + text
 const binaryText = someBytes.map((bytes) => bytes.toString('latin1'))
@@ -41,10 +33,6 @@ const hellos = {
 
 describe('parsers / HTTP requests', () => {
   itHolds({
-    'reads only what node:http reads as the same request': forMutations(requests, (text) => {
-      const request = readSimpleRequest(bytesOf(text))
-      if (request !== undefined) deepEqual([request], requestsByNode(bytesOf(text)))
-    }),
     'takes only an address from a PROXY header, and no byte after it': forMutations(proxyHeaders, (text) => {
       const header = readProxyHeader(bytesOf(text))
       if (typeof header === 'string') return

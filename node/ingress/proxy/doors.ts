@@ -1,7 +1,6 @@
 // Where clients come in: port 80 for HTTP, port 443 for TLS, and the ports that Gateways want. A door learns from the first bytes of a
 // connection who the client is (the PROXY protocol) and what it wants (a version of HTTP, a name), and hands the connection to whoever
 // serves that. It reads no request and finds no route of one.
-import type { Server as HttpServer } from 'node:http'
 import type { Http2Server } from 'node:http2'
 import { createServer, type Server, type Socket } from 'node:net'
 import type { TLSSocket } from 'node:tls'
@@ -12,10 +11,10 @@ import type { Listeners } from '../../network/listeners.ts'
 import { readServerName } from './doors/client-hello.ts'
 import { type Connection, connectionAt, isAmong } from './doors/clients.ts'
 import { KeptConnections } from './doors/kept-connections.ts'
-import { createMultiplexed, createPlain, type RequestKeeper } from './doors/http-servers.ts'
+import { createMultiplexed, type RequestKeeper } from './doors/http-servers.ts'
+import { Http1Server } from './doors/http1-server.ts'
 import { peek, readPreface } from './doors/peeking.ts'
 import { readProxyHeader } from './doors/proxy-protocol.ts'
-import { SimpleConnection, type SimpleConnectionDeps } from './doors/simple-connection.ts'
 import { type TlsKeeper, TlsServers } from './doors/tls-servers.ts'
 import { findStream, hostName, type StreamRoute, type TableNews } from './routing.ts'
 import type { IngressTimes } from './times.ts'
@@ -74,10 +73,9 @@ export class Doors {
   readonly #times: IngressTimes
   readonly #listeners: Listeners
   readonly #kept: KeptConnections
-  readonly #plain: HttpServer
+  readonly #plain: Http1Server
   readonly #multiplexed: Http2Server
   readonly #tls: TlsServers
-  readonly #simple: SimpleConnectionDeps
   readonly #http = this.#createDoor('http')
   readonly #https = this.#createDoor('https')
   readonly #extra = new Map<number, Server>()
@@ -95,11 +93,10 @@ export class Doors {
     this.#keeper = keeper
     this.#times = times
     const requests: RequestKeeper = { asked: (exchange, raw) => keeper.asked(exchange, raw), connectionOf: (socket) => this.#connectionOf(socket) }
-    this.#plain = createPlain(requests, times)
+    this.#plain = new Http1Server({ ...requests, shouldClose: () => this.#kept.shouldClose() }, times)
     this.#multiplexed = createMultiplexed(requests, times)
-    this.#kept = new KeptConnections(this.#plain, this.#multiplexed)
+    this.#kept = new KeptConnections(this.#multiplexed)
     this.#tls = new TlsServers({ broken: (...told) => keeper.broken(...told), secured: (...told) => this.#secured(...told) }, times.headersMs, keeper.ticketSecret)
-    this.#simple = { ...requests, times, fallback: this.#plain, shouldClose: () => this.#kept.shouldClose() }
   }
 
   /** How many are open in this thread. */
@@ -161,7 +158,6 @@ export class Doors {
     const doors = [this.#http, this.#https, ...this.#extra.values()]
     this.#extra.clear()
     const closed = doors.map((door) => new Promise((resolve) => void door.close(resolve)))
-    this.#plain.close()
     for (const { socket } of this.#arrivals.values()) socket.destroy()
     await Promise.all(closed)
   }
@@ -226,7 +222,7 @@ export class Doors {
     peek(socket, this.#times.headersMs, readPreface, (isHttp2) => {
       if (isHttp2) return void this.#multiplexed.emit('connection', socket)
       socket.allowHalfOpen = true
-      new SimpleConnection(socket, connection, this.#simple).start()
+      this.#plain.accept(socket, connection)
     })
   }
 
@@ -251,7 +247,7 @@ export class Doors {
     const serverName = typeof socket.servername === 'string' ? hostName(socket.servername) : undefined
     arrival.connection = { ...arrival.connection, isEncrypted: true, serverName, clientAuthorities }
     if (socket.alpnProtocol === 'h2') this.#multiplexed.emit('connection', socket)
-    else new SimpleConnection(socket, arrival.connection, this.#simple).start()
+    else this.#plain.accept(socket, arrival.connection)
   }
 
   #stream(socket: Socket, route: StreamRoute | undefined, { connection }: Arrival): void {

@@ -33,6 +33,8 @@ export interface Exchange {
   readonly isBegun: boolean
   /** The client has gone, or has its whole answer. */
   readonly isOver: boolean
+  /** Sends 103 Early Hints before the answer, if the client's version can carry them. */
+  hint?(headers: Fields): void
   /** False when these headers cannot be written in the client's version: then nothing was, and another answer may begin. */
   begin(status: number, message: string, headers: Fields, hasBody: boolean): boolean
   /** The same as `begin`, the body and `end`, in one write; a character of the body is a byte. */
@@ -48,18 +50,15 @@ export interface Exchange {
 /** What of an exchange goes to a backend. */
 export type Sent = Pick<Exchange, 'method' | 'target' | 'upgrade' | 'headers' | 'client' | 'body' | 'hasBody' | 'trailers'>
 
-/** The head of a request of HTTP/1.1, as node:http reads it. */
-export type RequestHead = Pick<IncomingMessage, 'method' | 'url' | 'rawHeaders'>
-
-/** What all exchanges of HTTP/1.1 make of it. */
-export class Head1 {
+/** What all exchanges of HTTP/1.1 make of a request's head. */
+class Head1 {
   readonly method: string
   readonly target: string
   readonly path: string | undefined
   readonly headers: Fields
   readonly client: ClientFacts
 
-  constructor(incoming: RequestHead, connection: Connection) {
+  constructor(incoming: IncomingMessage, connection: Connection) {
     const { method = 'GET', url = '/', rawHeaders } = incoming
     const read = readTarget(url)
     this.method = method
@@ -71,19 +70,25 @@ export class Head1 {
   }
 }
 
+/** The rest of a refused upload is awaited until it pauses for so long, and for so long in all. */
+const lingering = { pauseMs: 2_000, totalMs: 60_000 }
+
 /** A request of HTTP/1.1. */
 export class Exchange1 extends Head1 implements Exchange {
   readonly body: IncomingMessage
   readonly answer: ServerResponse
+  readonly hasBody: boolean
+  readonly #isVersion0: boolean
+  /** The connection closes after the response. */
+  #isLast: boolean
 
-  constructor(incoming: IncomingMessage, outgoing: ServerResponse, connection: Connection) {
+  constructor(incoming: IncomingMessage, outgoing: ServerResponse, connection: Connection, isLast: boolean) {
     super(incoming, connection)
     this.body = incoming
     this.answer = outgoing
-  }
-
-  get hasBody(): boolean {
-    return hasBody(this.body)
+    this.hasBody = hasBody(incoming)
+    this.#isVersion0 = incoming.httpVersion !== '1.1'
+    this.#isLast = isLast || valuesOf(this.headers, 'connection').some((value) => /\bclose\b/i.test(value))
   }
 
   get isBegun(): boolean {
@@ -98,21 +103,26 @@ export class Exchange1 extends Head1 implements Exchange {
     return this.body.rawTrailers
   }
 
+  hint(headers: Fields): void {
+    // RFC 9110, section 15.2.
+    if (!this.#isVersion0) isWritten(() => this.answer.writeInformation(103, [...headers]))
+  }
+
   begin(status: number, message: string, headers: Fields): boolean {
-    if (isWritten(() => this.answer.writeHead(status, message, [...headers]))) return true
-    // node:http keeps some of what it has refused, such as that no body follows: no further answer may depend on the next one's framing.
-    this.answer.shouldKeepAlive = false
-    return false
+    if (!this.#writeHead(status, message, headers)) return false
+    // Sends the head even if the body is late, and otherwise in one packet with its beginning.
+    this.answer.write('', 'latin1')
+    return true
   }
 
   answerWhole(status: number, message: string, headers: Fields, body: string): boolean {
-    if (!this.begin(status, message, headers)) return false
-    this.answer.end(body, 'latin1')
+    if (!this.#writeHead(status, message, headers, String(body.length))) return false
+    this.#finish(body)
     return true
   }
 
   end(trailers: Fields): void {
-    if (trailers.length === 0 || isWritten(() => this.answer.addTrailers(pairsOf(trailers)))) this.answer.end()
+    if (trailers.length === 0 || isWritten(() => this.answer.addTrailers(pairsOf(trailers)))) this.#finish('')
     else this.abort()
   }
 
@@ -123,11 +133,39 @@ export class Exchange1 extends Head1 implements Exchange {
   onOver(listener: () => void): void {
     this.answer.on('close', listener)
   }
+
+  #writeHead(status: number, message: string, headers: Fields, knownLength?: string): boolean {
+    const isBodiless = this.method === 'HEAD' || status === 204 || status === 304
+    const length = valuesOf(headers, 'content-length')[0] ?? (isBodiless ? undefined : knownLength)
+    const isChunked = length === undefined && !isBodiless && !this.#isVersion0
+    // node:http refuses Trailer without chunks, and garbles a Content-Disposition that comes after Content-Length.
+    const sent = without(headers, (name) => name === 'content-length' || (name === 'trailer' && !isChunked))
+    if (length !== undefined) sent.push('Content-Length', length)
+    if (this.#isLast) sent.push('Connection', 'close')
+    if (isWritten(() => this.answer.writeHead(status, message, sent))) return true
+    // node:http keeps some of what it has refused, such as that no body follows: no further answer may depend on the next one's framing.
+    this.#isLast = true
+    return false
+  }
+
+  /** To close a connection during an upload resets it, and the client loses the response. RFC 9112, section 9.6. */
+  #finish(rest: string): void {
+    const { body, answer } = this
+    const mayClose = this.#isLast || this.#isVersion0
+    if (!mayClose || !this.hasBody || body.complete) return void answer.end(rest, 'latin1')
+    answer.write(rest, 'latin1')
+    const end = (): void => void answer.end()
+    const pause = setTimeout(end, lingering.pauseMs)
+    const total = setTimeout(end, lingering.totalMs)
+    this.onOver(() => [pause, total].forEach(clearTimeout))
+    body.on('data', () => pause.refresh()).once('end', end)
+    body.unpipe().resume()
+  }
 }
 
 /** Whether a body may come with a request of HTTP/1.1. */
-export function hasBody({ headers }: IncomingMessage): boolean {
-  return headers['transfer-encoding'] !== undefined || (headers['content-length'] ?? '0') !== '0'
+export function hasBody({ rawHeaders }: IncomingMessage): boolean {
+  return valuesOf(rawHeaders, 'transfer-encoding').length > 0 || Number(valuesOf(rawHeaders, 'content-length')[0]) > 0
 }
 
 /** A request of HTTP/1.1 to change the protocol. Its connection is both its body and its answer, and ends with it. */
@@ -241,6 +279,10 @@ export class Exchange2 implements Exchange {
 
   trailers(): Fields {
     return this.#received
+  }
+
+  hint(headers: Fields): void {
+    isWritten(() => this.answer.additionalHeaders({ ...fieldsObject(headers), ':status': 103 }))
   }
 
   begin(status: number, _: string, headers: Fields, hasBody: boolean): boolean {

@@ -27,7 +27,7 @@ export interface ResponseSink {
 type State = 'head' | 'counted' | 'chunkSize' | 'chunk' | 'chunkEnd' | 'trailers' | 'rest' | 'whole' | 'malformed'
 
 /** The pattern of well-formed header lines. */
-export const fieldLines = String.raw`(?:[\w!#$%&'*+.^|~\x60-]+:[\t -~\x80-\xff]*\r\n)*`
+const fieldLines = String.raw`(?:[\w!#$%&'*+.^|~\x60-]+:[\t -~\x80-\xff]*\r\n)*`
 const wellFormedHead = new RegExp(String.raw`^HTTP/1\.[01] [1-9]\d\d(?: [\t -~\x80-\xff]*)?\r\n${fieldLines}$`)
 const wellFormedTrailers = new RegExp(String.raw`^\r\n${fieldLines}$`)
 const chunkSizeLine = /^([\da-f]{1,12})[\t ]*(?:;[\t -~\x80-\xff]*)?$/i
@@ -37,7 +37,7 @@ const blankLine = Buffer.from('\r\n\r\n')
 const [minorAt, statusAt, messageAt] = [7, 9, 13]
 
 /** The fields behind the first line of a text that is well formed. */
-export function fieldsIn(text: string): string[] {
+function fieldsIn(text: string): string[] {
   const fields: string[] = []
   for (let at = text.indexOf('\n') + 1; at < text.length;) {
     const colon = text.indexOf(':', at)

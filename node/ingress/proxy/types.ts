@@ -80,6 +80,8 @@ export interface BackendAnswer {
 
 /** Who waits for an answer. After `answered`, `failed` means that the body broke off. */
 export interface Asker {
+  /** The headers of 103 Early Hints. */
+  hinted?(headers: Fields): void
   answered(answer: BackendAnswer): void
   failed(failure: BackendFailure): void
 }

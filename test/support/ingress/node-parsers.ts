@@ -1,6 +1,6 @@
-// Reads bytes with node:http, without a network: the reference for the ingress proxy's own HTTP parsers.
-import { createServer, request, type ServerResponse } from 'node:http'
-import { Duplex, PassThrough } from 'node:stream'
+// Reads bytes with node:http, without a network: the reference for the ingress proxy's own parser of responses.
+import { request } from 'node:http'
+import { Duplex } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 
 /** Names and values of fields are joined by `|`. */
@@ -9,23 +9,6 @@ interface ReadResponse {
   readonly headers: string
   readonly body: string
   readonly trailers: string
-}
-
-/** The complete requests that node:http finds in the bytes. */
-export function requestsByNode(bytes: Buffer): readonly object[] {
-  const responses: ServerResponse[] = []
-  const socket = new PassThrough().on('error', () => responses.splice(0))
-  createServer((_, response) => void responses.push(response)).emit('connection', socket)
-  socket.emit('data', bytes)
-  socket.destroy()
-  return responses
-    .filter(({ req }) => req.complete)
-    .map(({ req: { method, url, rawHeaders }, shouldKeepAlive }) => ({
-      method,
-      url,
-      rawHeaders,
-      isLast: !shouldKeepAlive,
-    }))
 }
 
 /** The response that node:http reads from a connection that ends behind the text. */

@@ -1,20 +1,14 @@
 // Moves clients that keep their connections over to the next proxy or to another thread. To close an idle connection
 // would race with the client's next request, so the answer to that request says that it is the last one.
-import type { Server } from 'node:http'
 import type { Http2Server, ServerHttp2Session } from 'node:http2'
 import type { IngressTimes } from '../times.ts'
 
 /** See the head of this file. */
 export class KeptConnections {
-  readonly #plain: Server
   readonly #sessions = new Set<ServerHttp2Session>()
   #toClose = 0
 
-  constructor(plain: Server, multiplexed: Http2Server) {
-    this.#plain = plain
-    plain.prependListener('request', (_, answer) => {
-      if (this.shouldClose()) answer.shouldKeepAlive = false
-    })
+  constructor(multiplexed: Http2Server) {
     multiplexed.on('session', (session) => {
       this.#sessions.add(session)
       session.on('stream', () => {
@@ -41,7 +35,6 @@ export class KeptConnections {
   phaseOut({ idleMs, checkEveryMs }: IngressTimes): NodeJS.Timeout {
     this.shed(Number.POSITIVE_INFINITY)
     return setInterval(() => {
-      this.#plain.closeIdleConnections()
       for (const session of this.#sessions) session.close()
     }, idleMs + checkEveryMs)
   }

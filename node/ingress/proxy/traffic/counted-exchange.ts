@@ -57,6 +57,10 @@ export class CountedExchange implements Exchange {
     return this.inner.trailers()
   }
 
+  hint(headers: Fields): void {
+    this.inner.hint?.(headers)
+  }
+
   begin(status: number, message: string, headers: Fields, hasBody: boolean): boolean {
     const isSent = this.inner.begin(status, message, headers, hasBody)
     if (isSent) this.#countOnce(status)

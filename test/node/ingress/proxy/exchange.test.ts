@@ -15,7 +15,7 @@ import { connect, createServer as createTcpServer, type Socket } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { Http2Sessions } from '../../../../node/ingress/proxy/sessions.ts'
 import { ingressTimes } from '../../../../node/ingress/proxy/times.ts'
-import { ingressStreams } from '../../../../node/network/limits.ts'
+import { maxPipelinedRequests } from '../../../../node/ingress/proxy/doors/http1-server.ts'
 import { eventually } from '../../../support/eventually.ts'
 import { ingressOf, IngressSite } from '../../../support/ingress/ingress-site.ts'
 
@@ -59,10 +59,10 @@ describe('ingress / proxy / exchange', function () {
     let answers = ''
     client.setEncoding('latin1').on('data', (part: string) => (answers += part))
     for (const last of ['/first', '/second']) {
-      client.write(get('/..').repeat(ingressStreams) + get(last))
+      client.write(get('/..').repeat(maxPipelinedRequests) + get(last))
       await eventually('the last answer', () => answers.includes(`"url":"${last}"`))
     }
-    equal(answers.match(/HTTP\/1.1 400/g)?.length, 2 * ingressStreams)
+    equal(answers.match(/HTTP\/1.1 400/g)?.length, 2 * maxPipelinedRequests)
   })
 
   it('closes a connection on which too many requests wait', async () => {
@@ -72,7 +72,7 @@ describe('ingress / proxy / exchange', function () {
     )
     site.use([ingressOf({}, { service: 'silent' })])
     const client = raw().resume()
-    client.write(get('/').repeat(ingressStreams + 2))
+    client.write(get('/').repeat(maxPipelinedRequests + 2))
     await eventually('the end of the connection', () => client.destroyed)
   })
 
@@ -172,7 +172,7 @@ describe('ingress / proxy / exchange', function () {
     equal(isDestroyed, false)
   })
 
-  it('frames its own answer by itself where that of the backend cannot be written', async () => {
+  it('serves an answer that announces trailers although it has a length', async () => {
     await site.add(
       'odd',
       createTcpServer((socket) =>
@@ -181,7 +181,7 @@ describe('ingress / proxy / exchange', function () {
     )
     site.use([ingressOf({}, { service: 'odd' })])
     const { status, body } = await site.ask('/', { method: 'DELETE', headers: { connection: 'keep-alive' } })
-    deepEqual([status, body], [502, 'The Service default/odd answered with headers that cannot be passed on.\n'])
+    deepEqual([status, body], [200, 'ok'])
   })
 
   it('answers 502 if a backend changes the protocol unasked', async () => {

@@ -1,28 +1,21 @@
-// The fast path for simple requests: it reads only what node:http reads alike, hands everything else over without losing
-// a byte, and frames its responses.
-import { deepEqual, equal, match, ok, rejects } from 'node:assert/strict'
+// The server of HTTP/1.1: it loses no byte of pipelined requests, keeps their order, and frames its responses.
+import { equal, match, ok } from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { createServer, type ServerResponse } from 'node:http'
 import { get } from 'node:https'
-import { connect, Socket } from 'node:net'
+import { connect } from 'node:net'
 import { text } from 'node:stream/consumers'
-import { finished } from 'node:stream/promises'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { connect as connectTls } from 'node:tls'
-import fc from 'fast-check'
 import { createAuthority } from '../../../../../node/identity/ca.ts'
-import { BodyWriter } from '../../../../../node/ingress/proxy/doors/body-writer.ts'
-import { SimpleExchange } from '../../../../../node/ingress/proxy/doors/simple-exchange.ts'
-import { readSimpleRequest } from '../../../../../node/ingress/proxy/doors/simple-request.ts'
 import { eventually } from '../../../../support/eventually.ts'
 import { ingressOf, IngressSite, secretOf } from '../../../../support/ingress/ingress-site.ts'
-import { requestsByNode } from '../../../../support/ingress/node-parsers.ts'
 
 const requestText = (line: string, headers = ''): string => `${line} HTTP/1.1\r\nHost: web.test\r\n${headers}\r\n`
 const closing = 'Connection: close\r\n'
 
-describe('ingress / proxy / doors / simple-connection', () => {
+describe('ingress / proxy / doors / http1-server', () => {
   const download = randomBytes(12_000_000)
   const held: ServerResponse[] = []
   let site: IngressSite
@@ -50,41 +43,6 @@ describe('ingress / proxy / doors / simple-connection', () => {
   after(() => site.stop())
   const nextHeld = (): Promise<ServerResponse> => eventually('a request', () => held.shift(), 60_000)
 
-  it('reads only what node:http reads as the same single request', () => {
-    const lines = [
-      'Content-Length: 1',
-      'transfer-encoding: chunked',
-      'Connection: Close',
-      'Connection: a, close',
-      'Proxy-Connection: close',
-      'Expect: a',
-      'A:',
-      ' b',
-      '',
-    ]
-    const inserted = fc.oneof(
-      fc.nat(255).map((code) => String.fromCharCode(code)),
-      fc.constantFrom(' ', '\t', '\r', '\n', ':', ''),
-    )
-    let accepted = 0
-    const property = fc.property(
-      fc.subarray(lines, { maxLength: 1 }),
-      fc.nat(80),
-      fc.nat(1),
-      inserted,
-      (more, at, removed, added) => {
-        const valid = requestText('GET /a?b', ['Connection: keep-alive', 'X-A: b c', ...more, ''].join('\r\n'))
-        const bytes = Buffer.from(valid.slice(0, at) + added + valid.slice(at + removed), 'latin1')
-        const simple = readSimpleRequest(bytes)
-        if (simple === undefined) return
-        accepted++
-        deepEqual([simple], requestsByNode(bytes))
-      },
-    )
-    fc.assert(property, { seed: 1, numRuns: 5_000 })
-    ok(accepted > 300, String(accepted))
-  })
-
   for (const [name, open] of Object.entries(transports)) {
     it(`${name}: answers in order when an upload follows before the response`, async () => {
       const socket = open()
@@ -100,6 +58,24 @@ describe('ingress / proxy / doors / simple-connection', () => {
       match((await text(socket)).replace(body, 'BODY'), /first[^]*second[^]*"BODY"[^]*third/)
     })
 
+    it(`${name}: starts a pipelined request only after the response before it`, async () => {
+      const socket = open()
+      socket.write(requestText('DELETE /held') + requestText('GET /held', closing))
+      const first = await nextHeld()
+      await site.ask()
+      equal(held.length, 0)
+      first.end('first')
+      const second = await nextHeld()
+      second.end('second')
+      match(await text(socket), /first[^]*second/)
+    })
+
+    it(`${name}: closes after a refusal although the rest of the upload never comes`, async () => {
+      const socket = open()
+      socket.write(requestText('POST /..', `Content-Length: 9\r\n${closing}`))
+      match(await text(socket), /^HTTP\/1.1 400 /)
+    }).timeout(20_000)
+
     it(`${name}: frames responses without a body, and with chunks and trailers`, async () => {
       const socket = open()
       socket.write(requestText('HEAD /held'))
@@ -112,7 +88,7 @@ describe('ingress / proxy / doors / simple-connection', () => {
       chunked.end('hello')
       match(
         await text(socket),
-        /length: 5\r\n[^]*timeout=60\r\n\r\nHTTP[^]*Date: [^]*chunked\r\n\r\n5\r\nhello\r\n0\r\nsum: 1\r\n\r\n$/,
+        /Length: 5\r\n[^]*timeout=60\r\n\r\nHTTP[^]*Date: [^]*chunked\r\n\r\n5\r\nhello\r\n0\r\nsum: 1\r\n\r\n$/,
       )
     })
 
@@ -140,22 +116,5 @@ describe('ingress / proxy / doors / simple-connection', () => {
       ok(Buffer.concat(chunks).equals(download))
     }
     await Promise.all(answers.map(readSlowly))
-  })
-
-  it('writes nothing that would split or misframe a response', async () => {
-    const client = { address: '', isEncrypted: false, port: 80 }
-    const channel = { socket: new Socket(), client, connectionLines: () => '', streaming: () => {}, sent: () => {} }
-    const exchange = new SimpleExchange({ rawHeaders: [], isLast: false }, channel)
-    for (const headers of [
-      ['a', 'b\r\nc: d'],
-      ['a', '\u010a'],
-      ['a b', 'c'],
-      ['content-length', '3'],
-    ]) {
-      equal(exchange.answerWhole(200, 'OK', headers, 'body'), false)
-    }
-    equal(exchange.begin(200, 'OK\r\na: b', []), false)
-    await rejects(finished(new BodyWriter(channel.socket, 3).end('body')), /exceeds/)
-    await rejects(finished(new BodyWriter(channel.socket, 3).end()), /ends before/)
   })
 })
