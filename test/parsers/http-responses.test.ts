@@ -1,7 +1,6 @@
-// Properties of the ingress proxy's readers of responses, for bytes that are not well formed.
+// Properties of the ingress proxy's reader of responses, for bytes that are not well formed.
 import { deepEqual } from 'node:assert/strict'
 import fc from 'fast-check'
-import { HeadRepair } from '../../node/ingress/proxy/line-ends.ts'
 import { ResponseReader } from '../../node/ingress/proxy/responses.ts'
 import { responseByNode } from '../support/ingress/node-parsers.ts'
 import { bytesOf, choice, cutAt, forMutations, prototypeKey, sequence, several } from './inputs.ts'
@@ -20,11 +19,6 @@ function read(chunks: readonly Buffer[]) {
   const results = chunks.map((chunk) => reader.read(chunk))
   if (results.at(-1) !== 'whole') return undefined
   return { response: { ...response, trailers: reader.trailers.join('|') }, keptMs: reader.keptMs }
-}
-
-function repaired(chunks: readonly Buffer[]): Buffer {
-  const repair = new HeadRepair()
-  return Buffer.concat(chunks.map((chunk) => repair.pass(chunk)))
 }
 
 /** A response that node:http refuses is not read in a second way. */
@@ -55,14 +49,13 @@ const grammar = {
 
 describe('parsers / HTTP responses', () => {
   itHolds({
-    'reads and repairs any bytes alike in chunks': forMutations(grammar, (text) => {
+    'reads any bytes alike in chunks': forMutations(grammar, (text) => {
       const whole = bytesOf(text)
       const chunks = cutAt(
         whole,
         Array.from({ length: 30 }, (_, index) => index * 7_919),
       )
       deepEqual(read(chunks), read([whole]))
-      deepEqual(repaired(chunks), repaired([whole]))
     }),
     'keeps no connection after a response that node:http frames differently': forMutations(grammar, async (text) => {
       const ours = read([bytesOf(text)])

@@ -177,8 +177,6 @@ function forBackend(raw: readonly string[], client: ClientFacts, edits: readonly
 /** Headers of a request for a backend of HTTP/1.1. `upgrade` is kept for what changes the protocol of the connection. */
 export function requestHeaders(raw: readonly string[], client: ClientFacts, upgrade: string | undefined, edits?: readonly HeaderEdits[]): string[] {
   const headers = forBackend(raw, client, edits)
-  // A body of unknown length keeps its framing: node:http writes it in chunks of its own.
-  if (valuesOf(raw, 'transfer-encoding').some((value) => value.toLowerCase().includes('chunked'))) headers.push('Transfer-Encoding', 'chunked')
   if (upgrade !== undefined) headers.push('Connection', 'Upgrade', 'Upgrade', upgrade)
   return headers
 }

@@ -1,24 +1,22 @@
-// Requests without a body to backends of HTTP/1.1, which are most of what a site is asked. Each backend has a pool of connections that are
-// kept between requests. They are written and read here (responses.ts) without streams and without a client library, which would
-// take a third of the proxy's time.
+// The client of HTTP/1.1. Each backend has a pool of connections that are kept between requests. They are written (requests.ts) and
+// read (responses.ts) without a client library, which would take a third of the proxy's time.
 import type { Socket } from 'node:net'
-import type { Writable } from 'node:stream'
+import type { Readable, Writable } from 'node:stream'
 import { ingressBackendConnections, ingressKeptConnections, ingressKeptForBodiesMs, ingressKeptMarginMs, ingressKeptMs } from '../../network/limits.ts'
 import type { Backend } from '../../network/proxy/model.ts'
 import { backendIn, dial, type Dialing, lineKey, whenEstablished } from './dialing.ts'
 import type { Fields } from './exchange.ts'
-import { isFieldValue, isToken } from './forwarding.ts'
+import { type BackendRequest, headOf, sendBody, writeInBatch } from './requests.ts'
 import { type ResponseHead, ResponseReader, type ResponseSink } from './responses.ts'
 import type { IngressTimes } from './times.ts'
 import type { Asker, BackendAnswer, BackendFailure, Cancel } from './types.ts'
-import { writeInBatch } from './write-batch.ts'
 
-/** A request without a body. */
-export interface Question {
-  readonly method: string
-  readonly path: string
-  /** Names and values in turn, none of them about this hop. */
-  readonly headers: string[]
+/** A request, and how long its backend may take. */
+export interface Question extends BackendRequest {
+  /** Of a request to change the protocol: what the client sends after 101. */
+  readonly tunnel?: Readable | undefined
+  /** How long nothing may move while the request's body is sent. */
+  readonly sendTimeout?: number
   /** How long the backend may be silent before and within its answer; 0 is for ever. */
   readonly headersTimeout: number
   readonly bodyTimeout: number
@@ -27,29 +25,7 @@ export interface Question {
 /** Methods that change nothing, and so may be sent again if a connection broke before their answer. RFC 9110, section 9.2.1. */
 export const repeatable: ReadonlySet<string> = new Set(['GET', 'HEAD', 'OPTIONS'])
 
-/** Servers want to be told that these have no body. RFC 9110, section 8.6. */
-const withContent: ReadonlySet<string> = new Set(['POST', 'PUT', 'PATCH'])
-const target = /^(?:\/[!-~\x80-\xff]*|\*)$/
-
-/** The request as it is sent; undefined if version 1.1 has no way to write it. */
-function written({ method, path, headers }: Question, ownHost: string): string | undefined {
-  if (!isToken(method) || !target.test(path)) return undefined
-  let host = ownHost
-  let hasLength = withContent.has(method)
-  let lines = ''
-  for (let at = 0; at + 1 < headers.length; at += 2) {
-    const name = headers[at] ?? ''
-    const value = headers[at + 1] ?? ''
-    if (!isToken(name) || !isFieldValue(value)) return undefined
-    // Most names differ in length already.
-    const known = name.length === 4 || name.length === 14 || name.length === 17 ? name.toLowerCase() : ''
-    if (known === 'transfer-encoding') return undefined
-    if (known === 'host') host = value
-    else if (known === 'content-length') hasLength = true
-    else lines += `${name}: ${value}\r\n`
-  }
-  return `${method} ${path} HTTP/1.1\r\nhost: ${host}\r\n${lines}${hasLength ? 'content-length: 0\r\n' : ''}\r\n`
-}
+const mayRepeat = ({ method, content }: Question): boolean => content === undefined && repeatable.has(method)
 
 /** All connections are read into this: each is done with its bytes before the next is read. */
 const readBuffer = Buffer.allocUnsafeSlow(131_072)
@@ -160,13 +136,16 @@ class Errand implements ResponseSink {
   #whole: ((trailers: Fields) => void) | undefined
   /** The client has not taken what it was given, so it is not the backend that is waited for. */
   #isHeld = false
+  /** The backend awaits more of the request's body. */
+  #isSending = false
+  #stopSending: (() => void) | undefined
 
   constructor(pool: Pool, question: Question, text: string, asker: Asker) {
     this.#pool = pool
     this.#question = question
     this.#text = text
     this.#asker = asker
-    this.#reader = new ResponseReader(this, question.method)
+    this.#reader = new ResponseReader(this, question.method, question.tunnel !== undefined)
   }
 
   send(line: Line | undefined): void {
@@ -177,8 +156,11 @@ class Errand implements ResponseSink {
     whenEstablished(line.socket, () => {
       if (this.#line !== line) return
       this.#progress = 'sent'
-      this.#allowSilence(this.#question.headersTimeout)
+      const { headers, content } = this.#question
+      this.#isSending = content !== undefined
+      this.#allowSilence()
       writeInBatch(line.socket, this.#text)
+      if (content !== undefined) this.#stopSending = sendBody(line.socket, headers, content, (isWhole) => this.#sent(isWhole))
     })
   }
 
@@ -194,13 +176,18 @@ class Errand implements ResponseSink {
     else if (result === 'whole') this.#finish()
   }
 
+  hints(headers: Fields): void {
+    if (this.#line !== undefined) this.#asker.hinted?.(headers)
+  }
+
   head({ status, message, headers, whole }: ResponseHead): void {
     this.#progress = 'answered'
-    this.#allowSilence(this.#question.bodyTimeout)
+    this.#allowSilence()
     const passTo: BackendAnswer['passTo'] = (answer, onWhole) => {
       this.#answer = answer
       this.#whole = onWhole
       if (whole !== undefined && whole !== '') answer.write(whole, 'latin1')
+      if (status === 101 && this.#line !== undefined) this.#question.tunnel?.pipe(this.#line.socket)
     }
     this.#asker.answered({ status, message, headers, hasBody: true, whole, passTo, drop: ignore })
   }
@@ -214,7 +201,7 @@ class Errand implements ResponseSink {
     socket.pause()
     answer.once('drain', () => {
       this.#hold(false)
-      this.#line?.socket.resume().setTimeout(this.#question.bodyTimeout)
+      this.#line?.socket.resume().setTimeout(this.#silenceMs())
     })
   }
 
@@ -224,17 +211,31 @@ class Errand implements ResponseSink {
 
   ended(): void {
     if (this.#reader.endsWithConnection) this.#finish()
+    else this.#line?.socket.destroy()
   }
 
   closed(): void {
     const wasKept = this.#line?.kept !== undefined
-    if (!wasKept || this.#progress !== 'sent' || !repeatable.has(this.#question.method)) return this.#fail(this.#progress === 'connecting' ? 'refused' : 'broken')
+    if (!wasKept || this.#progress !== 'sent' || !mayRepeat(this.#question)) return this.#fail(this.#progress === 'connecting' ? 'refused' : 'broken')
     // Its other end had closed it meanwhile, and read nothing of this request. A new connection is not kept: this happens once.
     this.#leave()
     this.send(this.#pool.open())
   }
 
-  #allowSilence(ms: number): void {
+  #sent(isWhole: boolean): void {
+    if (!isWhole) return this.#fail('unusable')
+    this.#isSending = false
+    this.#allowSilence()
+  }
+
+  #silenceMs(): number {
+    const { headersTimeout, bodyTimeout, sendTimeout = headersTimeout } = this.#question
+    if (this.#isSending) return sendTimeout
+    return this.#progress === 'answered' ? bodyTimeout : headersTimeout
+  }
+
+  #allowSilence(): void {
+    const ms = this.#silenceMs()
     const socket = this.#line?.socket
     if (socket !== undefined && (socket.timeout ?? 0) !== ms) socket.setTimeout(ms)
   }
@@ -248,7 +249,9 @@ class Errand implements ResponseSink {
     this.#hold(false)
     const line = this.#line
     this.#line = undefined
-    if (line !== undefined) line.errand = undefined
+    if (line === undefined) return undefined
+    line.errand = undefined
+    this.#stopSending?.()
     return line
   }
 
@@ -256,7 +259,9 @@ class Errand implements ResponseSink {
     if (this.#isHeld) this.#line?.socket.resume()
     const line = this.#leave()
     if (line === undefined) return
-    this.#pool.release(line, this.#reader.keptMs)
+    // The backend would take the next request for the rest of this one.
+    const isUnfinished = this.#isSending || line.socket.writableLength > 0
+    this.#pool.release(line, isUnfinished ? 0 : this.#reader.keptMs)
     this.#whole?.(this.#reader.trailers)
   }
 
@@ -283,13 +288,13 @@ export class Pools {
     const key = lineKey(backend, dialing)
     let pool = this.#pools.get(key)
     if (pool === undefined) this.#pools.set(key, (pool = new Pool(backend, dialing, this.#times)))
-    const text = written(question, pool.host)
+    const text = headOf(question, pool.host)
     if (text === undefined) {
       asker.failed('unusable')
       return ignore
     }
     const errand = new Errand(pool, question, text, asker)
-    errand.send(pool.take(repeatable.has(question.method) ? ingressKeptMs : ingressKeptForBodiesMs))
+    errand.send(pool.take(mayRepeat(question) ? ingressKeptMs : ingressKeptForBodiesMs))
     return () => errand.cancel()
   }
 

@@ -5,7 +5,6 @@
 import { ingressHeaderBytes } from '../../network/limits.ts'
 import type { Fields } from './exchange.ts'
 import { valuesOf, withoutBlanks } from './forwarding.ts'
-import { bareLineFeed } from './line-ends.ts'
 
 /** The head of a final response. */
 export interface ResponseHead {
@@ -18,6 +17,8 @@ export interface ResponseHead {
 
 /** Whom a reader tells. */
 export interface ResponseSink {
+  /** The headers of 103 Early Hints. */
+  hints?(headers: Fields): void
   head(head: ResponseHead): void
   /** The bytes are valid only during the call. */
   body(part: Buffer): void
@@ -31,6 +32,7 @@ const fieldLines = String.raw`(?:[\w!#$%&'*+.^|~\x60-]+:[\t -~\x80-\xff]*\r\n)*`
 const wellFormedHead = new RegExp(String.raw`^HTTP/1\.[01] [1-9]\d\d(?: [\t -~\x80-\xff]*)?\r\n${fieldLines}$`)
 const wellFormedTrailers = new RegExp(String.raw`^\r\n${fieldLines}$`)
 const chunkSizeLine = /^([\da-f]{1,12})[\t ]*(?:;[\t -~\x80-\xff]*)?$/i
+const bareLineFeed = /(?<!\r)\n/
 const lineEnd = Buffer.from('\r\n')
 const blankLine = Buffer.from('\r\n\r\n')
 /** Where the parts of a status line begin. */
@@ -63,6 +65,7 @@ export class ResponseReader {
   keptMs = 0
   readonly #sink: ResponseSink
   readonly #isForHead: boolean
+  readonly #mayUpgrade: boolean
   #state: State = 'head'
   #hadBareLineFeed = false
   /** Bytes that the body or its chunk still has. */
@@ -70,7 +73,9 @@ export class ResponseReader {
   /** The beginning of a line or a head whose end has not come. */
   #begun: Buffer | undefined
 
-  constructor(sink: ResponseSink, method: string) {
+  /** With `mayUpgrade`, 101 is a final response, whose body is all that follows. */
+  constructor(sink: ResponseSink, method: string, mayUpgrade = false) {
+    this.#mayUpgrade = mayUpgrade
     this.#sink = sink
     this.#isForHead = method === 'HEAD'
   }
@@ -140,10 +145,10 @@ export class ResponseReader {
 
   #readHead(text: string, bytes: Buffer, next: number): number {
     const status = Number(text.slice(statusAt, messageAt - 1))
-    if (!wellFormedHead.test(text) || status === 101) return this.#enter('malformed', next)
-    // Hints that come before the answer are for the next hop alone.
-    if (status < 200) return next
+    if (!wellFormedHead.test(text)) return this.#enter('malformed', next)
+    const message = text.slice(messageAt, text.indexOf('\r'))
     const headers = fieldsIn(text)
+    if (status < 200) return this.#readInterim({ status, message, headers, whole: undefined }, next)
     const [lengths, codings] = [valuesOf(headers, 'content-length'), valuesOf(headers, 'transfer-encoding')]
     const [length] = lengths
     if (length !== undefined && (lengths.length > 1 || codings.length > 0 || !/^\d{1,15}$/.test(length)))
@@ -155,10 +160,19 @@ export class ResponseReader {
     this.#state = whole !== undefined ? 'whole' : isChunked ? 'chunkSize' : length === undefined ? 'rest' : 'counted'
     // Some servers send the body all the same, and the next client would take it for its answer.
     const mayBeFollowed = this.#isForHead || (hasNoBody && (codings.length > 0 || Number(length) > 0))
-    this.keptMs =
-      mayBeFollowed || this.#hadBareLineFeed || this.#state === 'rest' ? 0 : keptMsOf(headers, text[minorAt] === '0')
-    this.#sink.head({ status, message: text.slice(messageAt, text.indexOf('\r')), headers, whole })
+    const isLast = mayBeFollowed || this.#mayUpgrade || this.#hadBareLineFeed || this.#state === 'rest'
+    this.keptMs = isLast ? 0 : keptMsOf(headers, text[minorAt] === '0')
+    this.#sink.head({ status, message, headers, whole })
     return next + (whole?.length ?? 0)
+  }
+
+  #readInterim(head: ResponseHead, next: number): number {
+    if (head.status === 103) this.#sink.hints?.(head.headers)
+    if (head.status !== 101) return next
+    if (!this.#mayUpgrade || valuesOf(head.headers, 'upgrade').length === 0) return this.#enter('malformed', next)
+    this.#left = Number.POSITIVE_INFINITY
+    this.#sink.head(head)
+    return this.#enter('rest', next)
   }
 
   #readChunkSize(line: string, end: number): number {

@@ -1,16 +1,10 @@
-// Requests to backends: over kept connections of HTTP/1.1, or as streams of one HTTP/2 connection a backend where the Service
+// Requests to backends: over kept connections of HTTP/1.1 (pools.ts), or as streams of HTTP/2 where the Service
 // says so (sessions.ts). What was never sent counts as refused, so that it can go to another endpoint. It chooses no backend.
-// Of HTTP/1.1, requests without a body go the fast way (pools.ts). Those with one, and upgrades, go through node:http.
-import { Agent, type ClientRequest, type ClientRequestArgs, request } from 'node:http'
 import { constants } from 'node:http2'
-import type { Socket } from 'node:net'
 import type { Readable } from 'node:stream'
-import { ingressKeptConnections, ingressKeptForBodiesMs } from '../../network/limits.ts'
 import type { Backend } from '../../network/proxy/model.ts'
-import { backendIn, dial, type Dialing, lineKey, whenEstablished } from './dialing.ts'
 import { type Fields, fieldsObject, flow, isWritten, type Sent, whenWhole } from './exchange.ts'
-import { fromClient, pairsOf, requestFields, requestHeaders, unpadded, valuesOf } from './forwarding.ts'
-import { acceptBareLineFeeds } from './line-ends.ts'
+import { fromClient, requestFields, requestHeaders, unpadded, valuesOf } from './forwarding.ts'
 import { Pools } from './pools.ts'
 import { Http2Sessions } from './sessions.ts'
 import { type IngressTimes, timerMs } from './times.ts'
@@ -28,26 +22,11 @@ const streamed = (body: Readable, trailers: () => Fields | undefined): Pick<Back
   drop: () => void body.resume(),
 })
 
-/** The answer that changes the protocol: from then on bytes go both ways, until either side closes. */
-const joined = (backend: Socket, client: Readable): Pick<BackendAnswer, 'passTo' | 'drop'> => ({
-  passTo: (answer, whole) => {
-    backend.on('error', () => answer.destroy())
-    backend.once('close', () => whole([]))
-    answer.once('close', () => backend.destroy())
-    client.pipe(backend).pipe(answer)
-  },
-  drop: () => void backend.destroy(),
-})
-
 export class Upstreams {
-  readonly #times: IngressTimes
   readonly #pools: Pools
-  /** For requests with a body, by `lineKey`. */
-  readonly #agents = new Map<string, Agent>()
   readonly #sessions: Http2Sessions
 
   constructor(times: IngressTimes) {
-    this.#times = times
     this.#pools = new Pools(times)
     this.#sessions = new Http2Sessions(times)
   }
@@ -68,84 +47,25 @@ export class Upstreams {
   keepOnly(backends: ReadonlySet<string>): void {
     this.#pools.keepOnly(backends)
     this.#sessions.keepOnly(backends)
-    // What they keep ends by itself within a moment.
-    for (const key of this.#agents.keys()) if (!backends.has(backendIn(key))) this.#agents.delete(key)
   }
 
   /** What is under way over HTTP/1.1 ends with whoever asked. */
   stop(): void {
     this.#pools.keepOnly(new Set())
-    for (const agent of this.#agents.values()) agent.destroy()
     this.#sessions.stop()
   }
 
   #ask1(exchange: Sent, backend: Backend, manner: Manner, asker: Asker): Cancel {
     const { method, upgrade } = exchange
     const { target: path = exchange.target, edits } = manner
-    const answerMs = timerMs(manner.answerMs ?? 0)
-    const headers = requestHeaders(exchange.headers, exchange.client, upgrade, edits)
-    if (upgrade === undefined && !exchange.hasBody) return this.#pools.ask(backend, { method, path, headers, headersTimeout: answerMs, bodyTimeout: answerMs }, asker, manner)
-    const line = upgrade === undefined ? { agent: this.#agentOf(backend, manner) } : { createConnection: () => dial(backend, manner, this.#times, 'http/1.1') }
-    const upstream = this.#request({ method, path, headers, ...line }, asker, (connected) => {
-      if (upgrade !== undefined) return void connected.end()
-      connected.setTimeout(timerMs(manner.sendMs ?? answerMs))
-      exchange.body.pipe(connected, { end: false })
-      whenWhole(exchange.body, () => {
-        const trailers = fromClient(exchange.trailers())
-        if (trailers.length === 0 || isWritten(() => connected.addTrailers(pairsOf(trailers)))) connected.end(() => connected.setTimeout(answerMs))
-        else connected.destroy()
-      })
-    })
-    upstream?.once('response', (body) => {
-      body.once('aborted', () => asker.failed('broken'))
-      asker.answered({ status: body.statusCode ?? 502, message: body.statusMessage ?? '', headers: body.rawHeaders, hasBody: true, ...streamed(body, () => body.rawTrailers) })
-    })
-    upstream?.once('upgrade', ({ statusMessage = '', rawHeaders }, socket, head) => {
-      if (upgrade === undefined) {
-        socket.destroy()
-        return asker.failed('broken')
-      }
-      if (head.length > 0) socket.unshift(head)
-      asker.answered({ status: 101, message: statusMessage, headers: rawHeaders, hasBody: true, ...joined(socket, exchange.body) })
-    })
-    return () => upstream?.destroy()
-  }
-
-  #agentOf(backend: Backend, dialing: Dialing): Agent {
-    const key = lineKey(backend, dialing)
-    let agent = this.#agents.get(key)
-    if (agent === undefined) {
-      // An agent heeds the hint of a backend only if it has a time of its own.
-      agent = new Agent({ keepAlive: true, maxFreeSockets: ingressKeptConnections, timeout: ingressKeptForBodiesMs })
-      agent.createConnection = () => dial(backend, dialing, this.#times, 'http/1.1')
-      this.#agents.set(key, agent)
-    }
-    return agent
-  }
-
-  /** A request of HTTP/1.1; `connected` once its socket is there, so that what was not sent can be sent to another. */
-  #request(options: ClientRequestArgs, asker: Asker, connected: (upstream: ClientRequest) => void): ClientRequest | undefined {
-    let upstream: ClientRequest
-    try {
-      upstream = request({ ...options, setHost: false, timeout: 0 })
-    } catch {
-      // Characters that version 1.1 has no way to write.
-      asker.failed('unusable')
-      return undefined
-    }
-    let isConnected = false
-    let isSilent = false
-    upstream.once('socket', (own: Socket) => whenEstablished(own, () => {
-      isConnected = true
-      acceptBareLineFeeds(upstream, own)
-      connected(upstream)
-    }))
-    upstream.once('timeout', () => {
-      isSilent = true
-      upstream.destroy()
-    })
-    upstream.on('error', () => asker.failed(isSilent ? 'silent' : isConnected ? 'broken' : 'refused'))
-    return upstream
+    const tunnel = upgrade === undefined ? undefined : exchange.body
+    const answerMs = tunnel === undefined ? timerMs(manner.answerMs ?? 0) : 0
+    return this.#pools.ask(backend, {
+      method, path, tunnel,
+      headers: requestHeaders(exchange.headers, exchange.client, upgrade, edits),
+      content: exchange.hasBody ? exchange : undefined,
+      sendTimeout: timerMs(manner.sendMs ?? answerMs), headersTimeout: answerMs, bodyTimeout: answerMs,
+    }, asker, manner)
   }
 
   #ask2(exchange: Sent, backend: Backend, manner: Manner, asker: Asker): Cancel {
@@ -169,6 +89,9 @@ export class Upstreams {
       stream.on('timeout', () => {
         isSilent = true
         stream.close(constants.NGHTTP2_CANCEL)
+      })
+      stream.on('headers', (headers, _, raw) => {
+        if (headers[':status'] === 103) asker.hinted?.(unpadded(raw))
       })
       stream.on('response', (_, flags, raw) => {
         isAnswered = true

@@ -15,8 +15,8 @@ describe('ingress / proxy / forwarding', () => {
   it('says who asked, and forgets what the client claimed', () => {
     deepEqual(requestHeaders(['Host', 'web.test', 'X-Forwarded-For', '10.0.0.1', 'x-real-ip', '10.0.0.1', 'Forwarded', 'for=x'], client, undefined), ['Host', 'web.test', ...tail])
   })
-  it('frames a body of unknown length anew, and asks for another protocol by itself', () => {
-    deepEqual(requestHeaders(['Host', 'h', 'Transfer-Encoding', 'chunked'], client, undefined), ['Host', 'h', ...tail, 'Transfer-Encoding', 'chunked'])
+  it('leaves the chunks of this hop behind, and asks for another protocol by itself', () => {
+    deepEqual(requestHeaders(['Host', 'h', 'Transfer-Encoding', 'chunked'], client, undefined), ['Host', 'h', ...tail])
     deepEqual(requestHeaders(['Host', 'h', 'Connection', 'Upgrade', 'Upgrade', 'websocket'], client, 'websocket'), ['Host', 'h', ...tail, 'Connection', 'Upgrade', 'Upgrade', 'websocket'])
   })
   it('writes the fields of version 2: names in lower case, no host beside the authority, trailers when they are taken', () => {

@@ -2,7 +2,6 @@
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { connect, createServer } from 'node:net'
 import { text } from 'node:stream/consumers'
-import { HeadRepair } from '../../../../node/ingress/proxy/line-ends.ts'
 import { ingressOf, IngressSite } from '../../../support/ingress/ingress-site.ts'
 
 describe('ingress / proxy / line ends', () => {
@@ -59,12 +58,5 @@ describe('ingress / proxy / line ends', () => {
 
   it('refuses a request with such lines', async () => {
     match(await exchange('GET / HTTP/1.1\r\nHost: web.test\nA: b\r\n\r\n'), /^HTTP\/1.1 400 /)
-  })
-
-  it('repairs heads that come byte by byte', () => {
-    const repair = new HeadRepair()
-    const bytes = [...Buffer.from('HTTP/1.1 100 Continue\n\nHTTP/1.1 200 OK\r\nA: b\n\r\nbody\n')]
-    const passed = Buffer.concat(bytes.map((byte) => repair.pass(Buffer.of(byte))))
-    equal(passed.toString(), 'HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 200 OK\r\nA: b\r\n\r\nbody\n')
   })
 })
