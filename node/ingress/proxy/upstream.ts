@@ -78,7 +78,7 @@ export class Upstreams {
       const fields = requestFields(exchange.method, target, exchange.headers, exchange.client, edits, tls === undefined ? 'http' : 'https')
       let stream
       try {
-        stream = session.request(fields, exchange.hasBody ? { waitForTrailers: true } : { endStream: true })
+        stream = session.request(fields, { endStream: !exchange.hasBody, waitForTrailers: exchange.hasBody })
       } catch {
         // Fields that HTTP/2 has no way to write.
         return asker.failed('unusable')
