@@ -61,7 +61,7 @@ export const ingressConnections = 20_000
 /** Requests of one HTTP/2 connection that are under way at a time; further ones are refused, and the client sends them later. */
 export const ingressStreams = 128
 /** Requests that one HTTP/2 connection may take back at once; after that so many a second. More end the connection. */
-export const ingressResetBurst = 256
+export const ingressResetBurst = 1_000
 export const ingressResetsPerSecond = 64
 /** A backend that does not accept a connection in this time counts as refusing it. */
 export const ingressConnectTimeoutMs = 2_000

@@ -5,6 +5,7 @@ import { PassThrough } from 'node:stream'
 import type { Backend } from '../../network/proxy/model.ts'
 import { ingressCopies, ingressCopyAnswerMs, ingressCopyBytes } from '../../network/limits.ts'
 import { type Exchange, type Fields, type Sent, whenWhole } from './exchange.ts'
+import { inTurn } from './traffic/round-robin.ts'
 import type { Asker, Cancel, Manner, Target } from './types.ts'
 
 /** Sends a request, as Upstreams do. */
@@ -55,7 +56,7 @@ export class Copying {
 
   /** One copy; answers where its body goes. */
   #copy(target: Target, withBody: (body: PassThrough) => Sent): PassThrough | undefined {
-    const [backend] = target.backends
+    const [backend] = inTurn(target.backends)
     if (backend === undefined || this.#underWay >= ingressCopies) return undefined
     const body = new PassThrough()
     body.on('error', ignore)

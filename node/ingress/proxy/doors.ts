@@ -1,7 +1,6 @@
 // Where clients come in: port 80 for HTTP, port 443 for TLS, and the ports that Gateways want. A door learns from the first bytes of a
 // connection who the client is (the PROXY protocol) and what it wants (a version of HTTP, a name), and hands the connection to whoever
 // serves that. It reads no request and finds no route of one.
-import type { Http2Server } from 'node:http2'
 import { createServer, type Server, type Socket } from 'node:net'
 import type { TLSSocket } from 'node:tls'
 import { messageOf } from '../../base/errors.ts'
@@ -10,12 +9,12 @@ import { ingressConnections, ingressProbeAfterMs } from '../../network/limits.ts
 import type { Listeners } from '../../network/listeners.ts'
 import { readServerName } from './doors/client-hello.ts'
 import { type Connection, connectionAt, isAmong } from './doors/clients.ts'
-import { KeptConnections } from './doors/kept-connections.ts'
-import { createMultiplexed, type RequestKeeper } from './doors/http-servers.ts'
 import { Http1Server } from './doors/http1-server.ts'
 import { peek, readPreface } from './doors/peeking.ts'
-import { readProxyHeader } from './doors/proxy-protocol.ts'
+import { readProxiedClient } from './doors/proxy-protocol.ts'
 import { type TlsKeeper, TlsServers } from './doors/tls-servers.ts'
+import { BufferBudget } from './http2/buffer-budget.ts'
+import { type Http2Deps, serveHttp2 } from './http2/server.ts'
 import { findStream, hostName, type StreamRoute, type TableNews } from './routing.ts'
 import type { IngressTimes } from './times.ts'
 
@@ -26,7 +25,7 @@ export interface IngressPorts {
 }
 
 /** Whom the doors tell. */
-export interface DoorKeeper extends Pick<RequestKeeper, 'asked'>, Pick<TlsKeeper, 'broken'> {
+export interface DoorKeeper extends Pick<Http2Deps, 'asked'>, Pick<TlsKeeper, 'broken'> {
   /** A connection whose bytes go to a Service as they are. */
   streamed(socket: Socket, route: StreamRoute, address: string): void
   /** A port that a Gateway wants cannot be had. */
@@ -65,16 +64,12 @@ const endsOf = (socket: Socket): string => `${socket.remoteAddress} ${socket.rem
 /** Nothing else ends a silent WebSocket or stream of events whose client has vanished. */
 const doorOptions = { noDelay: true, keepAlive: true, keepAliveInitialDelay: ingressProbeAfterMs }
 
-/** Of a connection that has ended while it was handed on. */
-const gone: Connection = { address: 'unknown', isEncrypted: false, port: 0 }
-
 export class Doors {
   readonly #keeper: DoorKeeper
   readonly #times: IngressTimes
   readonly #listeners: Listeners
-  readonly #kept: KeptConnections
   readonly #plain: Http1Server
-  readonly #multiplexed: Http2Server
+  readonly #http2: Http2Deps
   readonly #tls: TlsServers
   readonly #http = this.#createDoor('http')
   readonly #https = this.#createDoor('https')
@@ -83,19 +78,18 @@ export class Doors {
   #extraKinds: ReadonlyMap<number, DoorKind> = new Map()
   /** By `endsOf`. */
   readonly #arrivals = new Map<string, Arrival>()
-  readonly #connections = new WeakMap<Socket, Connection>()
   #streams: ReadonlyMap<number | undefined, readonly StreamRoute[]> = new Map()
   #proxies: TrustedProxies | undefined
   #opensPorts = true
+  #toShed = 0
 
   constructor(keeper: DoorKeeper, times: IngressTimes, listeners: Listeners) {
     this.#listeners = listeners
     this.#keeper = keeper
     this.#times = times
-    const requests: RequestKeeper = { asked: (exchange, raw) => keeper.asked(exchange, raw), connectionOf: (socket) => this.#connectionOf(socket) }
-    this.#plain = new Http1Server({ ...requests, shouldClose: () => this.#kept.shouldClose() }, times)
-    this.#multiplexed = createMultiplexed(requests, times)
-    this.#kept = new KeptConnections(this.#multiplexed)
+    const asked: DoorKeeper['asked'] = (exchange, raw) => keeper.asked(exchange, raw)
+    this.#plain = new Http1Server({ asked, shouldClose: () => this.#toShed-- > 0 }, times)
+    this.#http2 = { asked, times, budget: new BufferBudget(), shouldClose: () => this.#toShed === Number.POSITIVE_INFINITY }
     this.#tls = new TlsServers({ broken: (...told) => keeper.broken(...told), secured: (...told) => this.#secured(...told) }, times.headersMs, keeper.ticketSecret)
   }
 
@@ -127,9 +121,17 @@ export class Doors {
     })
   }
 
-  /** Has so many clients of HTTP/1.1 reconnect after their next response. */
+  /**
+   * Has so many clients of HTTP/1.1 reconnect after their next response; infinity includes those of HTTP/2. To close an idle
+   * connection would race with the client's next request.
+   */
   shed(count: number): void {
-    this.#kept.shed(count)
+    this.#toShed = count
+  }
+
+  /** Replaces the `ticketSecret`. */
+  rotateTickets(secret: Uint8Array): void {
+    this.#tls.rotateTickets(secret)
   }
 
   /** Rejects when a port is taken. */
@@ -148,10 +150,9 @@ export class Doors {
   /** Accepts no more connections, and resolves when the open ones have ended. */
   async drain(): Promise<void> {
     for (const door of [this.#http, this.#https, ...this.#extra.values()]) door.close()
-    const sweeping = this.#kept.phaseOut(this.#times)
+    this.shed(Number.POSITIVE_INFINITY)
     const open = [...this.#arrivals.values()]
     await Promise.all(open.map(({ socket }) => new Promise((resolve) => socket.once('close', resolve))))
-    clearInterval(sweeping)
   }
 
   async stop(): Promise<void> {
@@ -212,15 +213,15 @@ export class Doors {
       if (this.#arrivals.get(ends) === arrival) this.#arrivals.delete(ends)
     })
     if (!useProxyProtocol || arrival.connection.proxies === undefined) return known(arrival)
-    peek(socket, this.#times.headersMs, readProxyHeader, (address) => {
-      if (address !== undefined) arrival.connection = from(address)
+    peek(socket, this.#times.headersMs, readProxiedClient, (client) => {
+      if (client !== undefined) arrival.connection = { ...from(client.address), scheme: client.usesTls ? 'https' : undefined }
       known(arrival)
     })
   }
 
   #enterPlain({ socket, connection }: Arrival): void {
     peek(socket, this.#times.headersMs, readPreface, (isHttp2) => {
-      if (isHttp2) return void this.#multiplexed.emit('connection', socket)
+      if (isHttp2) return serveHttp2(socket, connection, this.#http2)
       socket.allowHalfOpen = true
       this.#plain.accept(socket, connection)
     })
@@ -246,21 +247,12 @@ export class Doors {
     if (arrival.stream !== undefined) return this.#stream(socket, arrival.stream, arrival)
     const serverName = typeof socket.servername === 'string' ? hostName(socket.servername) : undefined
     arrival.connection = { ...arrival.connection, isEncrypted: true, serverName, clientAuthorities }
-    if (socket.alpnProtocol === 'h2') this.#multiplexed.emit('connection', socket)
+    if (socket.alpnProtocol === 'h2') serveHttp2(socket, arrival.connection, this.#http2)
     else this.#plain.accept(socket, arrival.connection)
   }
 
   #stream(socket: Socket, route: StreamRoute | undefined, { connection }: Arrival): void {
     if (route === undefined) socket.destroy()
     else this.#keeper.streamed(socket, route, connection.address)
-  }
-
-  #connectionOf(socket: Socket): Connection {
-    let connection = this.#connections.get(socket)
-    if (connection === undefined) {
-      connection = this.#arrivals.get(endsOf(socket))?.connection ?? gone
-      this.#connections.set(socket, connection)
-    }
-    return connection
   }
 }

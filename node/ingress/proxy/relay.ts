@@ -12,6 +12,7 @@ import { edited, endToEnd, type HeaderEdits, valuesOf } from './forwarding.ts'
 import { forClient } from './gateway/grpc.ts'
 import { repeatable } from './pools.ts'
 import { timerMs } from './times.ts'
+import { inTurn } from './traffic/round-robin.ts'
 import type { BackendAnswer, BackendFailure, Cancel, OwnAnswer, Target } from './types.ts'
 
 /** Who is to answer a request that was admitted. */
@@ -122,19 +123,10 @@ function headersOf(
 export class Relay {
   readonly #deps: RelayDeps
   readonly #copying: Copying
-  /** The backend where the next request begins, so that all get their share. */
-  #turn = 0
 
   constructor(deps: RelayDeps) {
     this.#deps = deps
     this.#copying = new Copying(deps.ask)
-  }
-
-  /** The backends in the order in which the next request or connection tries them. */
-  inTurn(backends: readonly Backend[]): readonly Backend[] {
-    if (backends.length < 2) return backends
-    const start = this.#turn++ % backends.length
-    return [...backends.slice(start), ...backends.slice(0, start)].slice(0, ingressTries)
   }
 
   deliver(exchange: Exchange, delivery: Delivery): void {
@@ -154,7 +146,7 @@ export class Relay {
       const timer = setTimeout(() => this.#end(errand, fault('silent', target)), timerMs(target.wholeMs))
       exchange.onOver(() => clearTimeout(timer))
     }
-    this.#try(errand, target, order?.slice(0, ingressTries) ?? this.inTurn(target.backends))
+    this.#try(errand, target, order?.slice(0, ingressTries) ?? inTurn(target.backends))
   }
 
   /**
@@ -197,7 +189,7 @@ export class Relay {
       failed: (failure) => {
         if (exchange.isOver || errand.isEnded) return
         const successor = exchange.isBegun ? undefined : this.#successor(exchange, target, backend, failure)
-        if (successor !== undefined) this.#try(errand, successor, this.inTurn(successor.backends))
+        if (successor !== undefined) this.#try(errand, successor, inTurn(successor.backends))
         else if (failure === 'refused') this.#try(errand, target, others)
         else this.#end(errand, fault(failure, target))
       },

@@ -21,6 +21,7 @@ import { type CertificateOrigin, hostName, type StreamRoute, type TableNews } fr
 import { joinToBackend } from './streaming.ts'
 import { type IngressTimes, ingressTimes } from './times.ts'
 import { TrafficRecorder } from './traffic/recorder.ts'
+import { inTurn } from './traffic/round-robin.ts'
 import type { OwnAnswer, Target } from './types.ts'
 import { Upstreams } from './upstream.ts'
 import { findWay, type FoundWay, indexWays, type WayIndex } from './ways.ts'
@@ -181,6 +182,6 @@ export class IngressServer {
   #stream(socket: Socket, route: StreamRoute, address: string): void {
     const target = isAddressAllowed(route, address) ? shareOf(route, Math.random())?.target : undefined
     if (target === undefined) socket.destroy()
-    else joinToBackend(socket, this.#relay.inTurn(this.#endpoints.current(target).backends), target, this.#times)
+    else joinToBackend(socket, inTurn(this.#endpoints.current(target).backends), target, this.#times)
   }
 }

@@ -5,12 +5,13 @@ import { PassThrough } from 'node:stream'
 import { unroutedRanges } from '../../../../protocol/base/address-ranges.ts'
 import { addressRange } from '../../../objects/address-ranges.ts'
 import { expanded, type RequestFacts } from '../../model/ingress/variables.ts'
-import { ingressAuthAnswerMs, ingressRemembered, ingressResolvedMs, ingressTries } from '../../../network/limits.ts'
+import { ingressAuthAnswerMs, ingressRemembered, ingressResolvedMs } from '../../../network/limits.ts'
 import type { Backend } from '../../../network/proxy/model.ts'
 import type { Ask } from '../copying.ts'
 import { isAmong } from '../doors/clients.ts'
 import type { Exchange, Sent } from '../exchange.ts'
 import { valuesOf, without } from '../forwarding.ts'
+import { inTurn } from '../traffic/round-robin.ts'
 import type { BackendAnswer, BackendFailure, BackendTls, Manner, Target } from '../types.ts'
 import type { AuthServer } from './policy.ts'
 import { Recent } from './recent.ts'
@@ -63,7 +64,6 @@ export class AuthServers {
     ingressRemembered,
   )
   readonly #tls = new WeakMap<AuthServer, BackendTls>()
-  #turn = 0
 
   constructor(ask: Ask, ownPorts: () => ReadonlySet<number>) {
     this.#ask = ask
@@ -90,8 +90,7 @@ export class AuthServers {
       body: new PassThrough(),
       trailers: () => [],
     }
-    const start = this.#turn++ % Math.max(1, backends.length)
-    for (const backend of [...backends.slice(start), ...backends.slice(0, start)].slice(0, ingressTries)) {
+    for (const backend of inTurn(backends)) {
       if (exchange.isOver) break
       const result = await this.#askOne(exchange, sent, backend, manner)
       if (result !== 'refused') return typeof result === 'string' ? undefined : result

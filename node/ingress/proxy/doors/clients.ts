@@ -4,7 +4,7 @@ import { type AddressRange, addressNumber, contains, plainAddress } from '../../
 import { type ClientFacts, valuesOf } from '../forwarding.ts'
 
 /** What all requests of a connection have in common. */
-export interface Connection extends Omit<ClientFacts, 'host' | 'scheme'> {
+export interface Connection extends Omit<ClientFacts, 'host'> {
   /** Its other end is one of these proxies, whose headers count. */
   readonly proxies?: readonly AddressRange[] | undefined
 }
@@ -42,12 +42,12 @@ function forwardedFor(headers: readonly string[], proxies: readonly AddressRange
 /** The client of a request with these headers. */
 export function clientOn(connection: Connection, host: string, headers: readonly string[]): ClientFacts {
   const { address, isEncrypted, port, serverName, clientAuthorities, proxies } = connection
-  const client = { address, isEncrypted, host, port, serverName, clientAuthorities }
+  const client = { address, isEncrypted, host, port, serverName, clientAuthorities, scheme: connection.scheme }
   if (proxies === undefined) return client
   const scheme = partsOf(headers, 'x-forwarded-proto').at(-1)?.toLowerCase()
   return {
     ...client,
     address: forwardedFor(headers, proxies) ?? address,
-    scheme: scheme === 'http' || scheme === 'https' ? scheme : undefined,
+    scheme: scheme === 'http' || scheme === 'https' ? scheme : client.scheme,
   }
 }

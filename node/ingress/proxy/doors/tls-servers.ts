@@ -12,6 +12,7 @@ import {
 } from 'node:tls'
 import { messageOf } from '../../../base/errors.ts'
 import { keyExchange } from '../../../platform/key-exchange.ts'
+import { ticketLifetimeSeconds } from '../limits.ts'
 import { type CertificateOrigin, findCertificates, hostName, type ServedCertificate } from '../routing.ts'
 
 /** Whom the servers tell. */
@@ -29,6 +30,9 @@ const idOf = ({ certificate, key, clients }: ServedCertificate): string =>
   `${certificate}${key}${clients?.authorities ?? ''}${clients?.isOptional ?? ''}`
 const pairOf = (served: ServedCertificate | undefined): TlsOptions =>
   served === undefined ? {} : { cert: served.certificate, key: served.key }
+
+/** A server stays in memory for as long as one of its connections. */
+const eraseTicketKeys = (server: Server): void => server.setTicketKeys(randomBytes(48))
 
 /** A certificate that can be shown. */
 interface Prepared {
@@ -80,6 +84,17 @@ export class TlsServers {
     )
     for (const [port, { unnamed }] of this.#shared)
       if (this.find('', port)?.certificate !== unnamed) this.#shared.delete(port)
+  }
+
+  /** Derives ticket keys from this secret from now on. The old secret and its keys are overwritten. */
+  rotateTickets(secret: Uint8Array): void {
+    this.#ticketSecret.set(secret)
+    for (const { server } of this.#shared.values()) eraseTicketKeys(server)
+    this.#shared.clear()
+    for (const { servers } of this.#prepared.values()) {
+      for (const server of servers.values()) eraseTicketKeys(server)
+      servers.clear()
+    }
   }
 
   /** Whether some host of the port asks clients for certificates. */
@@ -148,10 +163,11 @@ export class TlsServers {
   #create(options: TlsOptions, authorities: string | undefined, identity: string): Server {
     const ticketKeys = createHmac('sha384', this.#ticketSecret).update(identity).digest()
     // By default the context is derived from the arguments, which differ between threads.
-    const sessions = { ticketKeys, sessionIdContext: 'shoal-ingress' }
+    const sessions = { ticketKeys, sessionIdContext: 'shoal-ingress', sessionTimeout: ticketLifetimeSeconds }
     const server = createServer(
       { ...common, ...options, ...sessions, handshakeTimeout: this.#handshakeMs },
       (socket) => {
+        socket.on('error', () => socket.destroy()).disableRenegotiation()
         // A resumed session counts as authorized even if it began without a certificate.
         const isVerified =
           authorities !== undefined && socket.getPeerX509Certificate() !== undefined && socket.authorized

@@ -25,6 +25,7 @@ export type WorkerOrder =
   | { readonly kind: 'endpoints'; readonly news: EndpointNews }
   | { readonly kind: 'connection'; readonly socket: Socket; readonly door: DoorName }
   | { readonly kind: 'verdict'; readonly id: number; readonly verdict: Verdict }
+  | { readonly kind: 'tickets'; readonly secret: Uint8Array }
   | { readonly kind: 'shed'; readonly count: number }
   | { readonly kind: 'ping' | 'collect' | 'drain' }
 

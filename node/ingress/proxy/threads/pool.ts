@@ -1,6 +1,6 @@
 // Spreads the proxy's connections over threads. Only the main thread listens, so no connection waits at a thread that
 // starts or ends, and a thread ends only after its last connection.
-import { randomBytes } from 'node:crypto'
+import { randomBytes, randomFillSync } from 'node:crypto'
 import type { Socket } from 'node:net'
 import type { Logger } from '../../../base/logger.ts'
 import { ingressConnections } from '../../../network/limits.ts'
@@ -8,6 +8,7 @@ import { ClientCounts } from '../annotated/counting.ts'
 import { Passwords } from '../annotated/passwords.ts'
 import type { DoorName } from '../doors.ts'
 import type { EndpointNews } from '../endpoints.ts'
+import { ticketRotationMs } from '../limits.ts'
 import type { TableNews } from '../routing.ts'
 import type { IngressServer, ServerParts } from '../server.ts'
 import type { TrafficRecorder } from '../traffic/recorder.ts'
@@ -30,6 +31,7 @@ export class ThreadPool {
   /** For new workers: the table, and the endpoints that have changed since. */
   #table: TableNews = { routes: [] }
   readonly #news = new Map<string, NonNullable<ReturnType<EndpointNews['get']>>>()
+  readonly #rotation = setInterval(() => this.rotateTickets(), ticketRotationMs).unref()
   #turn = 0
   #retryAtMs = 0
 
@@ -67,6 +69,13 @@ export class ThreadPool {
     this.server.useEndpoints(news)
   }
 
+  /** Replaces the TLS ticket keys of all threads, so that a stolen key does not decrypt older traffic. */
+  rotateTickets(): void {
+    const secret = randomFillSync(this.#shared.ticketSecret)
+    this.tellAll({ kind: 'tickets', secret })
+    this.server.doors.rotateTickets(secret)
+  }
+
   tellAll(order: WorkerOrder): void {
     for (const worker of this.#workers) worker.tell(order)
   }
@@ -99,6 +108,7 @@ export class ThreadPool {
   }
 
   async stop(): Promise<void> {
+    clearInterval(this.#rotation)
     for (const worker of this.#workers) worker.terminate()
     await Promise.all([this.server.stop(), ...this.#workers.map(({ ended }) => ended)])
   }

@@ -64,6 +64,8 @@ function obey(order: WorkerOrder): void {
     case 'verdict':
       waiting.get(order.id)?.(order.verdict)
       return void waiting.delete(order.id)
+    case 'tickets':
+      return server.doors.rotateTickets(order.secret)
     case 'shed':
       return server.doors.shed(order.count)
     case 'ping':

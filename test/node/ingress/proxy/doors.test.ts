@@ -9,7 +9,7 @@ import { connect as connectTls } from 'node:tls'
 import { createAuthority } from '../../../../node/identity/ca.ts'
 import { IngressServer } from '../../../../node/ingress/proxy/server.ts'
 import { isIpv6On } from '../../../../node/platform/ipv6.ts'
-import { ingressResetBurst, ingressStreams } from '../../../../node/network/limits.ts'
+import { maxStreamsPerTurn } from '../../../../node/ingress/proxy/limits.ts'
 import { ingressTimes } from '../../../../node/ingress/proxy/times.ts'
 import { delayedAckMs, leastGapMs } from '../../../support/network/answers-in-parts.ts'
 import { skipBecause } from '../../../runner/skip.ts'
@@ -203,8 +203,7 @@ describe('ingress / proxy / doors', () => {
     tunnel.end()
     equal((await read(tunnel)).headers[':status'], 405)
     const flood = open(Object.fromEntries(Array.from({ length: 60 }, (_, i) => [`x-flood-${i}`, 'x'.repeat(1000)])))
-    await closing(flood)
-    ok(flood.rstCode !== constants.NGHTTP2_NO_ERROR)
+    equal((await read(flood)).headers[':status'], 431)
     equal((await read(open({}))).headers[':status'], 200)
   })
 
@@ -236,7 +235,7 @@ describe('ingress / proxy / doors', () => {
     await gone
     equal((await read(open({}))).headers[':status'], 200)
     // More would overflow the queue of the backend's socket, in which other clients' connections wait too.
-    ok(connections <= ingressStreams + ingressResetBurst + 2, `${connections} connections to the backend`)
+    ok(connections <= maxStreamsPerTurn + 2, `${connections} connections to the backend`)
   })
 
   it('keeps a client to the streams that it is allowed', async () => {

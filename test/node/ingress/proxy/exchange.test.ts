@@ -13,7 +13,7 @@ import {
 } from 'node:http2'
 import { connect, createServer as createTcpServer, type Socket } from 'node:net'
 import { text } from 'node:stream/consumers'
-import { Http2Sessions } from '../../../../node/ingress/proxy/sessions.ts'
+import { type BackendSession, Http2Sessions } from '../../../../node/ingress/proxy/sessions.ts'
 import { ingressTimes } from '../../../../node/ingress/proxy/times.ts'
 import { maxPipelinedRequests } from '../../../../node/ingress/proxy/doors/http1-server.ts'
 import { eventually } from '../../../support/eventually.ts'
@@ -164,10 +164,13 @@ describe('ingress / proxy / exchange', function () {
   it('sends nothing on a connection of HTTP/2 that has just ended', async () => {
     const backend = { address: '127.0.0.1', port: await site.add('any', createHttp2Server()) }
     const sessions = new Http2Sessions(ingressTimes)
-    const open = () => new Promise<ClientHttp2Session | undefined>((resolve) => sessions.open(backend, resolve))
+    const open = () =>
+      new Promise<BackendSession>((resolve, reject) => {
+        sessions.open(backend, (opened) => (typeof opened === 'string' ? reject(new Error(opened)) : resolve(opened)))
+      })
     const first = await open()
-    first?.destroy()
-    const isDestroyed = (await open())?.destroyed
+    first.socket.destroy()
+    const isDestroyed = (await open()).socket.destroyed
     sessions.stop()
     equal(isDestroyed, false)
   })

@@ -84,6 +84,23 @@ describe('ingress / proxy / doors / clients', () => {
     match(await raw(Buffer.alloc(0), '127.0.0.2'), /"x-real-ip":"127\.0\.0\.2"/)
   })
 
+  it('counts a request as HTTPS if the PROXY header reports TLS or port 443', async () => {
+    site.use([ingressOf({ 'force-ssl-redirect': 'true' })], trusting({ 'shoal.dev/proxy-protocol': 'true' }))
+    const secure = [
+      Buffer.from('PROXY TCP4 192.0.2.7 192.0.2.1 5000 443\r\n'),
+      Buffer.from('PROXY TCP4 10.0.0.7 192.0.2.1 5000 443\r\n'),
+      binary('21 11 0018 c0000207 c0000201 1388 20fb 04 0001 00 20 0005 01 00000000'),
+      binary(`21 21 0024 ${'2'.repeat(64)} 1388 01bb`),
+    ]
+    const plain = [
+      Buffer.from('PROXY TCP4 192.0.2.7 192.0.2.1 443 1443\r\n'),
+      binary('21 11 0014 c0000207 c0000201 1388 01bb 20 0005 00 00000000'),
+      binary('21 11 000f c0000207 c0000201 1388 0050 20 ffff'),
+    ]
+    for (const header of secure) match(await raw(header), /"x-forwarded-proto":"https"/)
+    for (const header of plain) match(await raw(header), /^HTTP\/1\.1 308/)
+  })
+
   it('serves HTTP/2 with prior knowledge on the plain port', async () => {
     site.use([ingressOf({})])
     const session = connect2(`http://127.0.0.1:${site.proxy.ports().http}`)

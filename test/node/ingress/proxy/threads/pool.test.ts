@@ -114,6 +114,28 @@ describe('ingress / proxy / threads / pool', function () {
     }
   })
 
+  it('replaces the ticket keys of all threads together', async () => {
+    const { certificate, privateKey } = await createAuthority('web.test', Date.now())
+    site.secrets.set('default/pair', secretOf({ 'tls.crt': certificate, 'tls.key': privateKey }))
+    site.use([ingressOf({}, { tls: 'pair' })])
+    const options = { servername: 'web.test', rejectUnauthorized: false }
+    const handshake = async (session?: Buffer) => {
+      const socket = connect(site.proxy.ports().https, '127.0.0.1', { ...options, session }).resume()
+      const issued = once(socket, 'session')
+      await once(socket, 'secureConnect')
+      const isResumed = socket.isSessionReused()
+      const [ticket] = isResumed ? [session] : await issued
+      socket.end()
+      return { ticket, isResumed }
+    }
+    const old = await handshake()
+    await repeat(2, async () => ok((await handshake(old.ticket)).isResumed))
+    site.threads.rotateTickets()
+    await repeat(2, async () => ok(!(await handshake(old.ticket)).isResumed))
+    const fresh = await handshake()
+    await repeat(2, async () => ok((await handshake(fresh.ticket)).isResumed))
+  })
+
   it("serves a Gateway's port in each", async () => {
     const port = await reservePort()
     const target = {
