@@ -219,10 +219,16 @@ function ask(errors: FieldErrors, { rule, expression, usesOld, message }: ReadRu
     const isSpent = error instanceof CostExceeded && budget.left < 0
     errors.invalid(path, shown, isSpent
       ? 'validation failed due to running out of cost budget, no further validation rules will be run'
-      : error instanceof CostExceeded
-        ? `'${error.message}': no further validation rules will be run due to call cost exceeds limit for rule: ${rule.rule}`
-        : `rule evaluation error: ${error.message}`)
+      : evaluationFailure(error, rule))
   }
+}
+
+/** What is said of a rule that has no result, for example because it reads an absent field. */
+function evaluationFailure(error: CelError, rule: Rule): string {
+  const named = (rule.message || rule.rule).trim()
+  if (error instanceof CostExceeded) return `'${error.message}': no further validation rules will be run due to call cost exceeds limit for rule: ${named}`
+  if (error.message.startsWith('no such overload')) return `'${error.message}': call arguments did not match a supported operator, function or macro signature for rule: ${named}`
+  return `${error.message} evaluating rule: ${named}`
 }
 
 /** The field that a failed rule names: where it stands, or the one in its `fieldPath`. */

@@ -128,12 +128,12 @@ function validateJunctions(errors: FieldErrors, placed: Placed, source: JsonOf<J
   const isClean = (found: FieldErrors): boolean => found.count() === 0
   if (any.length > 0 && !any.some(isClean)) {
     say('must validate at least one schema (anyOf)')
-    errors.addAll(closest(any))
+    errors.addAll(closest(any, branchCounts(placed.value, source, 'anyOf')))
   }
   const valid = one.filter(isClean).length
   if (one.length > 0 && valid !== 1) {
     say(`must validate one and only one schema (oneOf). Found ${valid === 0 ? 'none valid' : `${valid} valid alternatives`}`)
-    if (valid === 0) errors.addAll(closest(one))
+    if (valid === 0) errors.addAll(closest(one, branchCounts(placed.value, source, 'oneOf')))
   }
   if (!all.every(isClean)) {
     say(`must validate all the schemas (allOf)${all.some(isClean) ? '' : '. None validated'}`)
@@ -148,8 +148,23 @@ function findings(placed: Placed, source: JsonOf<JSONSchemaProps>): FieldErrors 
   return errors
 }
 
-/** Of several schemas that refuse a value, what the one says that finds least. */
-const closest = (all: readonly FieldErrors[]): FieldErrors => all.reduce((best, found) => (found.count() < best.count() ? found : best))
+/** Of several schemas that refuse a value, what the one says that checks most of it; among equals, the one that finds least. */
+function closest(all: readonly FieldErrors[], counts: readonly number[]): FieldErrors {
+  const most = Math.max(...counts)
+  return all.filter((_, at) => counts[at] === most).reduce((best, found) => (found.count() < best.count() ? found : best))
+}
+
+const branchCounts = (value: Json, source: JsonOf<JSONSchemaProps>, name: 'allOf' | 'anyOf' | 'oneOf'): readonly number[] =>
+  objectsIn(source, name).map((branch) => appliedCount(value, readSchema(branch)))
+
+/** How many parts of a schema apply to the value. As in Kubernetes, those under `not` do not count. */
+function appliedCount(value: Json | undefined, schema: Schema | undefined): number {
+  if (value === undefined || schema === undefined) return 0
+  const ofFields = isObject(value) ? [...schema.properties].map(([name, property]) => appliedCount(value[name], property)) : []
+  const ofItems = Array.isArray(value) ? value.map((item: Json) => appliedCount(item, schema.items)) : []
+  const ofChoices = (['anyOf', 'oneOf'] as const).map((name) => Math.max(0, ...branchCounts(value, schema.source, name)))
+  return [...ofFields, ...ofItems, ...ofChoices, ...branchCounts(value, schema.source, 'allOf')].reduce((sum, count) => sum + count, 1)
+}
 
 /** Adds the items that are in a list twice though it is a set, or has keys. */
 export function validateLists(errors: FieldErrors, value: Json, path: string, schema: Schema): void {

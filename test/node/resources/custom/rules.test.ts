@@ -23,6 +23,13 @@ function ask(schema: JsonObject, rule: JsonObject | string, value: Json, old?: J
 }
 
 describe('resources / custom / rules', () => {
+  it('a rule that reads an absent field is named by its message, or else by its text', () => {
+    const lock = { type: 'object', properties: { key: text } }
+    const rule = "self.key != ''"
+    deepEqual(ask(lock, { rule, message: 'needs a key' }, {}), ['spec: Invalid value: "object": no such key: key evaluating rule: needs a key'])
+    deepEqual(ask(lock, rule, {}), [`spec: Invalid value: "object": no such key: key evaluating rule: ${rule}`])
+  })
+
   const accepted: readonly (readonly [rule: string, schema: JsonObject, good: Json, bad: Json])[] = [
     ['self.all(l1, self.exists_one(l2, l1.name == l2.name))', listeners, [{ name: 'a' }, { name: 'b' }], [{ name: 'a' }, { name: 'a' }]],
     ["self.all(l, l.protocol in ['HTTP', 'TCP'] ? !has(l.tls) : true)", listeners, [{ name: 'a', protocol: 'HTTP' }], [{ name: 'a', protocol: 'TCP', tls: {} }]],
