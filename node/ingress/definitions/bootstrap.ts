@@ -17,6 +17,9 @@ import {
 /** On the namespace kube-system: the release whose definitions the cluster has had. */
 export const gatewayAnnotation = 'shoal.dev/gateway-api'
 
+/** The release, and a number that is raised whenever Shoal's definitions of it change. */
+const revision = `${gatewayRelease}-2`
+
 const manager = 'shoal-gateway-api'
 
 const ownClass = {
@@ -45,7 +48,7 @@ export async function bootstrapGatewayApi(transport: Transport, signal?: AbortSi
   const { gatewayDefinitions: definitions } = await import('./definitions.ts')
   return bootstrapKinds(
     transport,
-    { annotation: gatewayAnnotation, mark: gatewayRelease, manager, definitions, objects: [ownClass] },
+    { annotation: gatewayAnnotation, mark: revision, manager, definitions, objects: [ownClass] },
     signal,
   )
 }
@@ -60,13 +63,13 @@ export async function upgradeGatewayApi(
   signal?: AbortSignal,
 ): Promise<boolean> {
   const mark = await readMark(transport, gatewayAnnotation, signal)
-  if (mark === undefined || hasHad(mark, gatewayRelease)) return true
+  if (mark === undefined || hasHad(mark, revision)) return true
   if (!isAgreed) return false
   // Whoever replaced or removed this one manages Gateway API themselves, and gets no kinds of another release beside
   // theirs.
   if (isUntouched(await findDefinition(transport, `gateways.${gatewayGroup}`, signal), manager))
     await upgradeDefinitions(transport, mark, signal)
-  await writeMark(transport, gatewayAnnotation, gatewayRelease, signal)
+  await writeMark(transport, gatewayAnnotation, revision, signal)
   return true
 }
 

@@ -117,6 +117,9 @@ export const laterDefinitions: ReadonlyMap<string, string> = new Map(
   kinds.flatMap(({ plural, since }) => (since === undefined ? [] : [[`${plural}.${gatewayGroup}`, since] as const])),
 )
 
+/** The schemas by kind. */
+export const gatewaySchemas: ReadonlyMap<string, JsonObject> = new Map(kinds.map(({ kind, schema }) => [kind, schema]))
+
 /** The definitions as they are created. */
 export const gatewayDefinitions: readonly JsonObject[] = kinds.map(
   ({ kind, plural, shortNames = [], scope = 'Namespaced', schema, columns, stored, hasStatus, labels, since }) => ({

@@ -8,6 +8,7 @@ import {
   group,
   hostname,
   kind,
+  labelWord,
   list,
   listBy,
   name,
@@ -17,7 +18,9 @@ import {
   rules,
   section,
   selector,
+  subdomain,
   text,
+  vendorName,
   whole,
   withDefault,
   words,
@@ -48,21 +51,35 @@ const listener = object(
     'name!': section,
     hostname,
     'port!': port,
-    'protocol!': text(255),
-    tls: object({
-      mode: withDefault(choice('Terminate', 'Passthrough'), 'Terminate'),
-      certificateRefs: list(secret, 64),
-      options: words,
-    }),
+    'protocol!': text(255, { pattern: `^([A-Za-z0-9]([-A-Za-z0-9]*[A-Za-z0-9])?|${subdomain}/[A-Za-z0-9]+)$` }),
+    tls: object(
+      {
+        mode: withDefault(choice('Terminate', 'Passthrough'), 'Terminate'),
+        certificateRefs: list(secret, 64),
+        options: words,
+      },
+      rules([
+        "self.mode != 'Terminate' || (has(self.certificateRefs) && size(self.certificateRefs) > 0) || (has(self.options) && size(self.options) > 0)",
+        'the mode Terminate needs certificateRefs or options',
+      ]),
+    ),
     allowedRoutes: object(
       { namespaces: namespaces('Same', 'All', 'Selector'), kinds: routeKinds },
       { default: { namespaces: { from: 'Same' } } },
     ),
   },
-  rules([
-    "!has(self.tls) || self.protocol in ['HTTPS', 'TLS'] || self.protocol.contains('/')",
-    'tls is for the protocols HTTPS and TLS',
-  ]),
+  rules(
+    [
+      "!has(self.tls) || self.protocol in ['HTTPS', 'TLS'] || self.protocol.contains('/')",
+      'tls is for the protocols HTTPS and TLS',
+    ],
+    ["self.protocol != 'TLS' || has(self.tls)", 'the protocol TLS needs tls.mode'],
+    [
+      "self.protocol != 'HTTPS' || !has(self.tls) || self.tls.mode == 'Terminate'",
+      'Passthrough needs the protocol TLS',
+    ],
+    ["!has(self.hostname) || !(self.protocol in ['TCP', 'UDP'])", 'TCP and UDP listeners have no hostname'],
+  ),
 )
 
 const listeners = listBy('name', listener, 64, {
@@ -78,8 +95,32 @@ const listenerStatus = listBy(
   64,
 )
 
-const address = (value: 'value' | 'value!'): JsonObject =>
-  object({ type: withDefault(text(253), 'IPAddress'), [value]: { type: 'string', maxLength: 253 } })
+const addressType = text(253, { pattern: `^(IPAddress|Hostname|NamedAddress|${vendorName})$`, default: 'IPAddress' })
+const addressRules = rules(
+  ["self.type != 'IPAddress' || !has(self.value) || isIP(self.value)", 'the value is not an IPv4 or IPv6 address'],
+  [
+    `self.type != 'Hostname' || !has(self.value) || self.value.matches('^([*][.])?${subdomain}$')`,
+    'the value is not a host name',
+  ],
+)
+const addresses = list(
+  object({ type: addressType, value: { type: 'string', maxLength: 253 } }, addressRules),
+  16,
+  rules([
+    "self.all(a, !has(a.value) || !(a.type in ['IPAddress', 'Hostname']) || self.exists_one(b, has(b.value) && a.type == b.type && a.value == b.value))",
+    'an address is listed twice',
+  ]),
+)
+
+const annotations = {
+  ...words,
+  ...rules([
+    `self.all(key, key.matches('^(${subdomain}/)?${labelWord}$') && key.indexOf('/') < 253)`,
+    'a key has the form name or example.com/name',
+  ]),
+}
+const labelValue = { type: 'string', maxLength: 63, pattern: `^(${labelWord})?$` }
+
 const clientCheck = object({
   validation: object({
     'caCertificateRefs!': list(object({ 'group!': group, 'kind!': kind, 'name!': name, namespace }), 16, {
@@ -93,10 +134,10 @@ export const gatewaySchema = object({
   'spec!': object({
     'gatewayClassName!': name,
     'listeners!': listeners,
-    addresses: list(address('value'), 16),
+    addresses,
     infrastructure: object({
-      labels: words,
-      annotations: words,
+      labels: { ...annotations, additionalProperties: labelValue, maxProperties: 8 },
+      annotations,
       parametersRef: object({ 'group!': group, 'kind!': kind, 'name!': name }),
     }),
     allowedListeners: object({ namespaces: namespaces('None', 'All', 'Selector', 'Same') }),
@@ -109,7 +150,7 @@ export const gatewaySchema = object({
     }),
   }),
   status: object({
-    addresses: list(address('value!'), 16),
+    addresses: list(object({ type: addressType, 'value!': text(253) }, addressRules), 16),
     conditions,
     attachedListenerSets: whole(0),
     listeners: listenerStatus,

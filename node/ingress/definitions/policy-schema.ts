@@ -5,28 +5,28 @@ import {
   choice,
   conditions,
   controllerName,
+  distinctSections,
   group,
   hostname,
   kind,
+  labelWord,
   list,
   name,
   object,
   preciseHostname,
   rules,
+  sameObject,
   section,
+  subdomain,
   text,
   words,
 } from './schema.ts'
 
 const local = { 'group!': group, 'kind!': kind, 'name!': name } as const
 
-const sameTarget = 'a.group == b.group && a.kind == b.kind && a.name == b.name'
 const targets = list(object({ ...local, sectionName: section }), 16, {
   minItems: 1,
-  ...rules([
-    `self.all(a, self.exists_one(b, ${sameTarget} && (!has(a.sectionName) || !has(b.sectionName) || a.sectionName == b.sectionName)))`,
-    'a target that is named twice needs another sectionName each time',
-  ]),
+  ...distinctSections('target', sameObject),
 })
 
 const subjectAltName = object(
@@ -41,7 +41,7 @@ const validation = object(
   {
     'hostname!': preciseHostname,
     caCertificateRefs: list(object(local), 8),
-    wellKnownCACertificates: text(253),
+    wellKnownCACertificates: text(253, { pattern: `^(System|${subdomain}/${labelWord})$` }),
     subjectAltNames: list(subjectAltName, 5),
   },
   rules([
@@ -54,7 +54,11 @@ export const backendTlsPolicySchema = object({
   'spec!': object({ 'targetRefs!': targets, 'validation!': validation, options: words }),
   status: object({
     'ancestors!': list(
-      object({ 'ancestorRef!': parent, 'controllerName!': controllerName, 'conditions!': conditions }),
+      object({
+        'ancestorRef!': parent,
+        'controllerName!': controllerName,
+        'conditions!': { ...conditions, minItems: 1 },
+      }),
       16,
     ),
   }),

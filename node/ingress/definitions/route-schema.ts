@@ -5,6 +5,7 @@ import {
   choice,
   conditions,
   controllerName,
+  distinctSections,
   type Fields,
   flag,
   group,
@@ -19,6 +20,7 @@ import {
   port,
   preciseHostname,
   rules,
+  sameObject,
   section,
   text,
   whole,
@@ -77,6 +79,11 @@ const set = (items: JsonObject, maxItems: number): JsonObject => ({
   items,
 })
 
+const starAlone = rules(["size(self) == 1 || !('*' in self)", '* cannot be listed with other values'])
+const originHost = '[*]|([*][.])?[-A-Za-z0-9]+([.][-A-Za-z0-9]+)*'
+const origin = text(253, { pattern: `^([*]|https?://(${originHost})(:[0-9]{1,5})?)$` })
+const methods = ['GET', 'HEAD', 'POST', 'PUT', 'DELETE', 'CONNECT', 'OPTIONS', 'TRACE', 'PATCH']
+
 /** Each kind of filter with the field that has its details. */
 const filterFields = {
   requestHeaderModifier: headerEdits,
@@ -85,7 +92,10 @@ const filterFields = {
     {
       'backendRef!': object(serviceFields, needsPort),
       percent: whole(0, 100),
-      fraction: object({ 'numerator!': whole(0), denominator: withDefault(whole(1), 100) }),
+      fraction: object(
+        { 'numerator!': whole(0), denominator: withDefault(whole(1), 100) },
+        rules(['self.numerator <= self.denominator', 'the numerator exceeds the denominator']),
+      ),
     },
     rules(['!(has(self.percent) && has(self.fraction))', 'state either percent or fraction']),
   ),
@@ -98,10 +108,10 @@ const filterFields = {
   }),
   urlRewrite: object({ hostname: preciseHostname, path: pathEdit }),
   cors: object({
-    allowOrigins: set(text(253), 64),
+    allowOrigins: { ...set(origin, 64), ...starAlone },
     allowCredentials: flag,
-    allowMethods: set(choice('GET', 'HEAD', 'POST', 'PUT', 'DELETE', 'CONNECT', 'OPTIONS', 'TRACE', 'PATCH', '*'), 9),
-    allowHeaders: set(headerName, 64),
+    allowMethods: { ...set(choice(...methods, '*'), 9), ...starAlone },
+    allowHeaders: { ...set(headerName, 64), ...starAlone },
     exposeHeaders: set(headerName, 64),
     maxAge: withDefault(whole(1), 5),
   }),
@@ -170,18 +180,34 @@ const match = object({
           "self.type == 'RegularExpression' || !self.value.matches('//|/[.][.]?(/|$)|%2[fF]|[#?]')",
           'a path has no empty or relative parts, no escaped / and no query',
         ],
+        [
+          `self.type == 'RegularExpression' || self.value.matches("^([A-Za-z0-9/._~!$&'()*+,;=:@-]|%[0-9A-Fa-f]{2})*$")`,
+          'a path has only URL characters: percent-encode others, or use the type RegularExpression for placeholders',
+        ],
       ),
     },
   ),
   headers: named(4096),
   queryParams: named(1024),
-  method: choice('GET', 'HEAD', 'POST', 'PUT', 'DELETE', 'CONNECT', 'OPTIONS', 'TRACE', 'PATCH'),
+  method: choice(...methods),
 })
 
 const duration: JsonObject = { type: 'string', pattern: '^([0-9]{1,5}(h|m|s|ms)){1,4}$' }
 
-const replacesPrefix = (filter: string): string =>
-  `self.filters.exists(f, has(f.${filter}) && has(f.${filter}.path) && f.${filter}.path.type == 'ReplacePrefixMatch')`
+const timeouts = object(
+  { request: duration, backendRequest: duration },
+  rules([
+    "!has(self.request) || !has(self.backendRequest) || duration(self.request) == duration('0s') || duration(self.backendRequest) <= duration(self.request)",
+    'backendRequest is longer than request',
+  ]),
+)
+
+const replacesPrefix = (owner: string, filter: string): string =>
+  `has(${owner}.filters) && ${owner}.filters.exists(f, has(f.${filter}) && has(f.${filter}.path) && f.${filter}.path.type == 'ReplacePrefixMatch')`
+const backendReplacesPrefix = (filter: string): string =>
+  `has(self.backendRefs) && self.backendRefs.exists_one(b, ${replacesPrefix('b', filter)})`
+const hasOnePrefix =
+  "self.matches.size() == 1 && has(self.matches[0].path) && self.matches[0].path.type == 'PathPrefix'"
 
 const rule = object(
   {
@@ -189,7 +215,7 @@ const rule = object(
     matches: list(match, 64, { default: [everyPath] }),
     filters,
     backendRefs: backends({ filters }),
-    timeouts: object({ request: duration, backendRequest: duration }),
+    timeouts,
   },
   rules(
     [
@@ -199,19 +225,31 @@ const rule = object(
     ...['requestRedirect', 'urlRewrite'].map(
       (filter) =>
         [
-          `!has(self.filters) || !${replacesPrefix(filter)} || (self.matches.size() == 1 && has(self.matches[0].path) && self.matches[0].path.type == 'PathPrefix')`,
+          `(${hasOnePrefix}) || !(${replacesPrefix('self', filter)} || ${backendReplacesPrefix(filter)})`,
           `replacePrefixMatch in ${filter} needs exactly one match, of the type PathPrefix`,
         ] as const,
     ),
   ),
 )
 
+const sameNamespace =
+  'has(a.__namespace__) ? has(b.__namespace__) && a.__namespace__ == b.__namespace__ : !has(b.__namespace__)'
+const parentRefs = list(parent, 32, distinctSections('parent', `${sameObject} && (${sameNamespace})`))
+const matchLimit = rules([
+  'self.map(r, has(r.matches) ? size(r.matches) : 0).sum() <= 128',
+  'a route has at most 128 matches',
+])
+
 const routeSchema = (fields: Fields): JsonObject =>
   object({
-    'spec!': object({ parentRefs: list(parent, 32), ...fields }),
+    'spec!': object({ parentRefs, ...fields }),
     status: object({
       'parents!': list(
-        object({ 'parentRef!': parent, 'controllerName!': controllerName, 'conditions!': conditions }),
+        object({
+          'parentRef!': parent,
+          'controllerName!': controllerName,
+          'conditions!': { ...conditions, minItems: 1 },
+        }),
         32,
       ),
     }),
@@ -219,7 +257,7 @@ const routeSchema = (fields: Fields): JsonObject =>
 
 export const httpRouteSchema = routeSchema({
   hostnames: list(hostname, 16),
-  rules: list(rule, 16, { default: [{ matches: [everyPath] }] }),
+  rules: list(rule, 16, { minItems: 1, default: [{ matches: [everyPath] }], ...matchLimit }),
 })
 
 const { requestHeaderModifier, responseHeaderModifier, requestMirror, extensionRef } = filterFields
@@ -248,7 +286,7 @@ const grpcRule = object({
   backendRefs: backends({ filters: grpcFilters }),
 })
 
-export const grpcRouteSchema = routeSchema({ hostnames: list(hostname, 16), rules: list(grpcRule, 16) })
+export const grpcRouteSchema = routeSchema({ hostnames: list(hostname, 16), rules: list(grpcRule, 16, matchLimit) })
 
 const transportRules = list(object({ name: section, 'backendRefs!': backends({}, { minItems: 1 }) }), 1, {
   minItems: 1,

@@ -62,7 +62,23 @@ export const rules = (...all: readonly (readonly [rule: string, message: string]
 })
 
 const label = '[a-z0-9]([-a-z0-9]*[a-z0-9])?'
-const subdomain = `${label}(\\.${label})*`
+/** The pattern of a DNS name. It has no backslash, so that rules can quote it. */
+export const subdomain = `${label}([.]${label})*`
+/** The pattern of a label's value, and of its key after the prefix. */
+export const labelWord = '[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?'
+/** The pattern of a name that a vendor defines, such as `example.com/name`. */
+export const vendorName = `${subdomain}/[A-Za-z0-9/._~%!$&'()*+,;=:-]+`
+
+/** The rule of a list of references. `isSame` says in CEL whether `a` and `b` name the same object. */
+export function distinctSections(what: string, isSame: string): JsonObject {
+  const overlap = '!has(a.sectionName) || !has(b.sectionName) || a.sectionName == b.sectionName'
+  return rules([
+    `self.all(a, self.exists_one(b, ${isSame} && (${overlap})))`,
+    `a ${what} that is named twice needs another sectionName each time`,
+  ])
+}
+/** For `distinctSections`, within one namespace. */
+export const sameObject = 'a.group == b.group && a.kind == b.kind && a.name == b.name'
 
 export const name = text(253)
 export const section = text(253, { pattern: `^${subdomain}$` })
@@ -74,7 +90,7 @@ export const port = whole(1, 65_535)
 export const hostname = text(253, { pattern: `^(\\*\\.)?${subdomain}$` })
 /** A host without a wildcard. */
 export const preciseHostname = text(253, { pattern: `^${subdomain}$` })
-export const controllerName = text(253, { pattern: `^${subdomain}\\/[A-Za-z0-9\\/\\-._~%!$&'()*+,;=:]+$` })
+export const controllerName = text(253, { pattern: `^${vendorName}$` })
 export const headerName = text(256, { pattern: "^[A-Za-z0-9!#$%&'*+\\-.^_\\x60|~]+$" })
 export const flag: JsonObject = { type: 'boolean' }
 export const words: JsonObject = {
@@ -103,7 +119,7 @@ export const selector = object(
 export const conditions = listBy(
   'type',
   object({
-    'type!': text(316),
+    'type!': text(316, { pattern: `^(${subdomain}/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$` }),
     'status!': choice('True', 'False', 'Unknown'),
     'reason!': text(1024, { pattern: '^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$' }),
     'message!': { type: 'string', maxLength: 32_768 },

@@ -239,6 +239,11 @@ describe('ingress / definitions / upgrade', () => {
     const before = await releases()
     deepEqual([await upgradeGatewayApi(fixture.transport(), true), await releases()], [true, before])
   })
+  it('renews the definitions of Shoal 0.2.0, and brings no deleted kind back', async () => {
+    await writeMark(fixture.transport(), gatewayAnnotation, 'v1.6.1')
+    equal(await upgradeGatewayApi(fixture.transport(), true), true)
+    deepEqual(await releases(), ['Gateway v1.6.1', 'GatewayClass v1.6.1', 'HTTPRoute v1.6.1'])
+  })
   it('does not go back from a later release', async () => {
     await writeMark(fixture.transport(), gatewayAnnotation, 'v1.10.0')
     const before = await releases()
