@@ -32,7 +32,7 @@ function sourceOf(apiVersion: string, kind: string, { namespace, name, uid, anno
   return [`${kind} ${namespace}/${name}`, { source, annotation: annotations?.[scopeAnnotation] }] as const
 }
 
-/** The hosts that the proxies serve, oldest first. */
+/** The hosts that the proxies serve at the nodes' addresses, oldest first. */
 export function servedHosts(world: HostWorld): readonly ServedHost[] {
   const routes = [...world.httpRoutes, ...(world.otherRoutes ?? [])]
   const sources = new Map<string, Pick<ServedHost, 'source' | 'annotation'>>([
@@ -42,7 +42,7 @@ export function servedHosts(world: HostWorld): readonly ServedHost[] {
   const claims = allClaims(world).toSorted((a, b) => `${a.since} ${a.by}`.localeCompare(`${b.since} ${b.by}`))
   const owners = new HostClaims(claims)
   const served = new Map<string, ServedHost>()
-  for (const claim of claims) {
+  for (const claim of claims.filter(({ isDedicated }) => isDedicated !== true)) {
     const host = claim.host.replace(/^\./, '*.')
     const source = sources.get(claim.by)
     if (served.has(host) || source === undefined || owners.keeperOf(claim) !== undefined) continue

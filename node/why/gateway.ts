@@ -3,7 +3,7 @@
 // added. Pure.
 import { broken, note, waiting } from '../base/findings/finding.ts'
 import { commonHosts } from '../ingress/model/gateway/hostnames.ts'
-import { admitsNamespace, ownGatewayClass } from '../ingress/model/gateway/names.ts'
+import { admitsNamespace, invalidSpecCondition, ownGatewayClass } from '../ingress/model/gateway/names.ts'
 import type { Gateway, Listener, ListenerSet, ParentReference } from '../ingress/model/gateway/types.ts'
 import type { Condition } from '../objects/generated/meta-v1.ts'
 import { hasLasted, isWell, leadingTo, subjectOf } from './answer.ts'
@@ -47,6 +47,13 @@ const isFault = ({ type, status }: Condition): boolean =>
 const faultsIn = (conditions: readonly Condition[]): readonly string[] => [
   ...new Set(conditions.filter(isFault).map(({ message, reason }) => message || reason)),
 ]
+
+/** An object that the definitions would refuse now is still served. */
+const mistakesIn = (
+  code: 'gateway-invalid' | 'route-not-accepted',
+  conditions: readonly Condition[] = [],
+): readonly Cause[] =>
+  conditions.filter(({ type }) => type === invalidSpecCondition).map(({ message }) => note(code, message))
 
 const lateOrWaiting = ({ metadata }: Item, world: World): typeof broken =>
   hasLasted(metadata.creationTimestamp, longestSettlingMs, world.nowMs) ? broken : waiting
@@ -135,6 +142,7 @@ function whyEntrances(gateway: Parent, entrances: readonly Entrance[], world: Wo
   const all = [
     ...finalizerCauses(kindOf(gateway), gateway, world.nowMs),
     ...ownCauses(gateway, world),
+    ...mistakesIn('gateway-invalid', gateway.status?.conditions),
     ...entrances.flatMap((entrance) => listenerCauses(entrance, world)),
     ...peerReports(gateway, world),
   ]
@@ -260,6 +268,10 @@ export function routeCauses(
   return [
     ...ofGateways,
     ...parentRefs.flatMap((parent) => parentCauses(route, parent, world)),
+    ...mistakesIn(
+      'route-not-accepted',
+      route.status?.parents?.flatMap(({ conditions }) => conditions ?? []),
+    ).slice(0, 1),
     ...backendCauses(backends, world),
     ...unseen.map(({ kind = 'Gateway', name }) =>
       note('not-permitted', `Its ${kind} ${name} was not checked: you may not read it`),

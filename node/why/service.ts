@@ -6,7 +6,7 @@ import type { EndpointSlice } from '../objects/generated/discovery-v1.ts'
 import { containsLabels } from '../objects/pods/label-match.ts'
 import { isPodActive, isPodReady } from '../objects/pods/lifecycle.ts'
 import { isOfProject } from '../objects/pods/projects.ts'
-import { endpointsIn, serviceNameLabel } from '../objects/services/endpoints.ts'
+import { endpointsIn, hasOtherProxy, serviceNameLabel } from '../objects/services/endpoints.ts'
 import { servesEveryPort } from '../objects/services/every-port.ts'
 import { isOnPeers } from '../objects/services/on-peers.ts'
 import { hasLasted, isWell, leadingTo, subjectOf } from './answer.ts'
@@ -210,6 +210,7 @@ function endpointCauses(asked: Asked, world: World): readonly Cause[] {
   const { selector = {}, type } = spec ?? {}
   if (type === 'ExternalName') return []
   if (Object.keys(selector).length === 0) {
+    if (hasOtherProxy(asked.service) && !isProxied) return []
     if (slices === undefined || readyEndpoints(slices, ports[0]) > 0) return []
     const remedy = `Give it a selector, or create an EndpointSlice with the label ${serviceNameLabel}=${name}.`
     return [(isProxied ? broken : note)('service-no-endpoints', 'It has no selector and no endpoints', remedy)]

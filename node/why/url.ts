@@ -5,6 +5,7 @@ import { isNoRoute } from '../acme/model/no-route.ts'
 import { broken, note } from '../base/findings/finding.ts'
 import type { Service } from '../objects/generated/core-v1.ts'
 import { readyAddresses } from '../objects/node-address.ts'
+import { hasOtherProxy } from '../objects/services/endpoints.ts'
 import { isOnPeers } from '../objects/services/on-peers.ts'
 import { isWell, leadingTo } from './answer.ts'
 import type { Cause } from './answer.ts'
@@ -54,15 +55,17 @@ const ownNameAddress = '127.0.1.1'
 
 const isLoopback = (address: string): boolean => address === '::1' || address.startsWith('127.')
 
+const gatewayAddresses = (world: World): readonly string[] =>
+  world
+    .surveyed(kinds.gateways)
+    .flatMap(({ status }) => status?.addresses ?? [])
+    .flatMap(({ value }) => value ?? [])
+
 /** The addresses at which sites are served; who may not read Nodes finds them in Ingresses and Gateways. */
 function servingAddresses(world: World): readonly string[] {
   const nodes = world.list(kinds.nodes)
   if (nodes !== undefined) return readyAddresses(nodes)
-  const ofGateways = world
-    .surveyed(kinds.gateways)
-    .flatMap(({ status }) => status?.addresses ?? [])
-    .flatMap(({ value }) => value ?? [])
-  return [...new Set([...world.surveyed(kinds.ingresses).flatMap(addressesOf), ...ofGateways])]
+  return [...new Set([...world.surveyed(kinds.ingresses).flatMap(addressesOf), ...gatewayAddresses(world)])]
 }
 
 const nodeAt = (address: string, world: World): string | undefined =>
@@ -72,6 +75,7 @@ const nodeAt = (address: string, world: World): string | undefined =>
 /** The Service whose load balancer address, node port or port on the peers is asked for. */
 function serviceAt({ request: { port }, attempts }: Visit, world: World): Service | undefined {
   return world.surveyed(kinds.services).find((service) => {
+    if (hasOtherProxy(service)) return false
     const { spec, status } = service
     const hasAddress =
       isOnPeers(service) ||
@@ -83,7 +87,7 @@ function serviceAt({ request: { port }, attempts }: Visit, world: World): Servic
 
 /** Those addresses of the name that are none of the cluster's. */
 function strangersIn({ attempts }: Visit, world: World): readonly string[] {
-  const serving = servingAddresses(world)
+  const serving = [...servingAddresses(world), ...gatewayAddresses(world)]
   const addresses = attempts.map(({ address }) => address)
   return serving.length === 0
     ? []

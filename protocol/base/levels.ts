@@ -64,3 +64,6 @@ export const revocationLevel = 12
 
 /** Every member keeps a confined project within its grants. */
 export const grantsLevel = 12
+
+/** Every node that may announce the address of a dedicated Gateway serves it. */
+export const dedicatedGatewaysLevel = 12

@@ -2,6 +2,7 @@
 // Pure. Where a route holds and what it may name is decided in node/ingress/model/gateway, which the status comes from
 // as well.
 import { indexPolicies } from '../model/gateway/backend-tls.ts'
+import { dedicatedAddresses } from '../model/gateway/dedicated.ts'
 import {
   type GatewayWorld,
   isServed,
@@ -19,7 +20,7 @@ import { certificatesOf, datagramsOf, streamsOf, tableHost } from './gateway/por
 import { refusingRule, ruleOf } from './gateway/rule-model.ts'
 import { Targets } from './gateway/targets.ts'
 import type { GatewayListener, GatewayRoute, GatewayTable } from './gateway-table.ts'
-import type { ServedCertificate, StreamRoute } from './routing.ts'
+import type { DedicatedTable, ServedCertificate, StreamRoute } from './routing.ts'
 import { readSiteOptions } from '../model/ingress/site-options.ts'
 
 export interface GatewayInput
@@ -40,6 +41,7 @@ export interface GatewayParts {
   readonly gateways: GatewayTable
   readonly certificates: readonly ServedCertificate[]
   readonly streams: readonly StreamRoute[]
+  readonly dedicated?: ReadonlyMap<string, DedicatedTable>
 }
 
 const speaksHttp = ({ listener }: ListenerView): boolean =>
@@ -89,11 +91,9 @@ function routesOf(
   return [...held, ...forfeited.map((one) => ({ at: [placeOf(one)], rules: [refusingRule(one.matches, lost)] }))]
 }
 
-/** What the cluster's own Gateways ask of the proxy; undefined if there are none. */
-export function gatewayParts(input: GatewayInput): GatewayParts | undefined {
+/** What listeners ask of the proxy that are at the same addresses. */
+function partsOf(listeners: readonly ListenerView[], input: GatewayInput): GatewayParts {
   const { httpRoutes, otherRoutes = [], policies = [], claims } = input
-  const listeners = viewListeners({ ...input, classes: input.gatewayClasses })
-  if (listeners.length === 0) return undefined
   // The proxy finds out what is no pattern.
   const views = viewRoutes([...httpRoutes, ...otherRoutes], { ...input, listeners, isPattern: () => true })
   const routes = claims === undefined ? views : views.map((view) => withoutTaken(view, claims))
@@ -109,4 +109,34 @@ export function gatewayParts(input: GatewayInput): GatewayParts | undefined {
     certificates: certificatesOf(ports),
     streams: streamsOf(ports),
   }
+}
+
+const tcpPortsOf = ({ gateways, streams }: GatewayParts): readonly number[] =>
+  [...gateways.listeners, ...streams].flatMap(({ port }) => port ?? [])
+
+/** All sockets belong to the shared table. At a TCP port that only dedicated Gateways use, it closes connections. */
+function withDedicated(shared: GatewayParts, dedicated: ReadonlyMap<string, DedicatedTable>): GatewayParts {
+  const tables = [...dedicated.values()]
+  const ports = new Set(tables.flatMap(tcpPortsOf)).difference(new Set(tcpPortsOf(shared)))
+  const closing = [...ports].map((port): StreamRoute => ({ mode: 'tcp', port, host: '', shares: [] }))
+  const bound = tables.flatMap(({ addresses, gateways: { datagrams = [] } }) =>
+    addresses.flatMap((address) => datagrams.map((route) => ({ ...route, address }))),
+  )
+  const gateways = { ...shared.gateways, datagrams: [...(shared.gateways.datagrams ?? []), ...bound] }
+  return { ...shared, gateways, streams: [...shared.streams, ...closing], dedicated }
+}
+
+/** What the cluster's own Gateways ask of the proxy; undefined if there are none. */
+export function gatewayParts(input: GatewayInput): GatewayParts | undefined {
+  const listeners = viewListeners({ ...input, classes: input.gatewayClasses })
+  if (listeners.length === 0) return undefined
+  const groups = Map.groupBy(listeners, ({ gateway, isDedicated }) => (isDedicated === true ? gateway : undefined))
+  const dedicated = new Map<string, DedicatedTable>()
+  for (const [gateway, own] of groups) {
+    if (gateway === undefined) continue
+    const addresses = dedicatedAddresses(gateway, input.service)
+    if (addresses.length > 0) dedicated.set(fullName(gateway), { ...partsOf(own, input), addresses })
+  }
+  const shared = partsOf(groups.get(undefined) ?? [], input)
+  return dedicated.size === 0 ? shared : withDedicated(shared, dedicated)
 }

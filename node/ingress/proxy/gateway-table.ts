@@ -94,6 +94,8 @@ export interface GatewayListener {
 
 /** A port for UDP, and who gets what comes there. */
 export interface DatagramRoute {
+  /** That of a dedicated Gateway; undefined for all of the node. */
+  readonly address?: string
   readonly port: number
   readonly shares: readonly Pick<Share, 'weight' | 'target'>[]
 }

@@ -335,8 +335,8 @@ export class Ingress {
       const table = routeTable({ ...world, claims, acme, ingresses: served, classes: wanted.ingressClasses })
       const parts = gatewayParts({ ...world, ...wanted, claims })
       const certificates = ownCertificates([...table.certificates, ...acme.certificates, ...parts?.certificates ?? []], claims)
-      const ofGateways = parts === undefined ? {} : { gateways: parts.gateways, streams: [...table.streams ?? [], ...parts.streams] }
-      return { ...table, certificates, challenges: acme.challenges, secured: acme.secured, ...ofGateways }
+      const ofGateways = parts === undefined ? {} : { ...parts, streams: [...table.streams ?? [], ...parts.streams] }
+      return { ...table, ...ofGateways, certificates, challenges: acme.challenges, secured: acme.secured }
     })
   }
 }

@@ -80,11 +80,18 @@ export interface RouteTable {
   readonly streams?: readonly StreamRoute[]
   /** What Gateways want; undefined if there are none. */
   readonly gateways?: GatewayTable
+  /** What Gateways with their own addresses serve there, by `namespace/name`. */
+  readonly dedicated?: ReadonlyMap<string, DedicatedTable> | undefined
   readonly proxies?: TrustedProxies | undefined
   /** The challenges of ACME that the proxy answers. */
   readonly challenges?: Challenges | undefined
   /** Hosts with a certificate by ACME. HTTP is sent to HTTPS for them where no route answers it. */
   readonly secured?: ReadonlySet<string> | undefined
+}
+
+/** The table of a dedicated Gateway. */
+export interface DedicatedTable extends Required<Pick<RouteTable, 'certificates' | 'gateways' | 'streams'>> {
+  readonly addresses: readonly string[]
 }
 
 /** A table as the proxy is told of it. Certificates are most of its bytes, and are left out if they are those of the last. */

@@ -10,11 +10,12 @@ import { isAddressAllowed } from './annotated/access.ts'
 import { Gate, type GateDeps } from './annotated/gate.ts'
 import { httpsRedirect } from './annotated/rewriting.ts'
 import type { Ask } from './copying.ts'
-import { type DoorKeeper, Doors, type IngressPorts } from './doors.ts'
+import { type DoorKeeper, type DoorName, Doors, type IngressPorts } from './doors.ts'
 import { backendKey, type EndpointNews, Endpoints } from './endpoints.ts'
 import type { Exchange, Fields } from './exchange.ts'
 import { namesTwoHosts, schemeOf } from './forwarding.ts'
 import { Datagrams } from './gateway/datagrams.ts'
+import { DedicatedServers } from './gateway/dedicated-servers.ts'
 import { shareOf } from './gateway-rules.ts'
 import { refuse, Relay } from './relay.ts'
 import { type CertificateOrigin, hostName, type StreamRoute, type TableNews } from './routing.ts'
@@ -51,6 +52,7 @@ export class IngressServer {
   readonly #gate: Gate
   readonly doors: Doors
   readonly #datagrams: Datagrams
+  readonly #dedicated: DedicatedServers<IngressServer>
   /** Closes what is open to backends that have gone. No request goes there meanwhile. */
   readonly #closing: Gathering
   #acme: Pick<TableNews, 'challenges' | 'secured'> = {}
@@ -64,8 +66,14 @@ export class IngressServer {
     times = ingressTimes,
     closed: (port: number, reason: string) => void = () => undefined,
     listeners = new Listeners(),
-    { traffic = new TrafficRecorder(), limiter, passwords, divert, ticketSecret }: ServerParts = {},
+    parts: ServerParts = {},
   ) {
+    const { traffic = new TrafficRecorder(), limiter, passwords, divert, ticketSecret } = parts
+    this.#dedicated = new DedicatedServers(() => {
+      const server = new IngressServer(broken, times, closed, listeners, { ...parts, traffic })
+      server.startWithoutListening(this.ports())
+      return server
+    })
     this.#traffic = traffic
     this.#times = times
     this.#upstreams = new Upstreams(times)
@@ -88,8 +96,23 @@ export class IngressServer {
     this.doors = new Doors({
       asked: (exchange, raw) => this.#answer(exchange, raw),
       streamed: (socket, route, address) => this.#stream(socket, route, address),
-      broken, closed, divert, ticketSecret,
+      divert: (socket, door) => {
+        if (divert?.(socket, door) !== true) this.enter(socket, door)
+        return true
+      },
+      broken, closed, ticketSecret,
     }, times, listeners)
+  }
+
+  /** Its own, and those of the Gateways that have their own addresses. */
+  get allDoors(): readonly Doors[] {
+    return [this, ...this.#dedicated.all].map(({ doors }) => doors)
+  }
+
+  /** Serves a new connection by the table of the address at which it arrived. */
+  enter(socket: Socket, door: DoorName): void {
+    const { doors } = this.#dedicated.at(socket) ?? this
+    doors.enter(socket, door)
   }
 
   /** Rejects when a port is taken. */
@@ -115,14 +138,14 @@ export class IngressServer {
   /** Gives up its ports, and resolves when the open connections have ended. */
   async drain(): Promise<void> {
     this.#datagrams.use([])
-    await this.doors.drain()
+    await Promise.all(this.allDoors.map((doors) => doors.drain()))
   }
 
   async stop(): Promise<void> {
     this.#closing.cancel()
     this.#upstreams.stop()
     this.#datagrams.use([])
-    await Promise.all([this.doors.stop(), this.#gate.stop()])
+    await Promise.all([this.doors.stop(), this.#gate.stop(), ...this.#dedicated.all.values().map((server) => server.stop())])
   }
 
   /** Puts a table into force for what is asked from now on. */
@@ -131,6 +154,7 @@ export class IngressServer {
     this.#index = indexWays(table)
     if (table.routes.some(({ policy }) => policy?.realm !== undefined)) this.#gate.preparePasswords()
     this.doors.use(table)
+    this.#dedicated.use(table)
     if (this.doors.opensPorts) this.#datagrams.use(table.gateways?.datagrams ?? [])
     this.#endpoints = new Endpoints(table)
     this.#letOthersGo()
@@ -139,6 +163,7 @@ export class IngressServer {
   /** Puts other backends into force for some Services of the table. */
   useEndpoints(news: EndpointNews): void {
     this.#endpoints.change(news)
+    for (const server of this.#dedicated.all) server.useEndpoints(news)
     this.#letOthersGo()
   }
 

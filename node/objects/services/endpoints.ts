@@ -19,9 +19,11 @@ export function serviceKeys({ metadata }: EndpointSlice): readonly string[] {
 /** Marks the endpoints of a headless Service. DNS and Ingress use them, and the Service proxy does not. */
 export const headlessLabel = 'service.kubernetes.io/headless'
 
+/** Names the proxy of a Service that the built-in one is to ignore. */
+export const proxyNameLabel = 'service.kubernetes.io/service-proxy-name'
+
 /** Whether another Service proxy is responsible for the Service and its endpoints. */
-export const hasOtherProxy = ({ metadata }: Service): boolean =>
-  metadata.labels?.['service.kubernetes.io/service-proxy-name'] !== undefined
+export const hasOtherProxy = ({ metadata }: Service): boolean => metadata.labels?.[proxyNameLabel] !== undefined
 
 /** Names the writer of an EndpointSlice. */
 export const managedByLabel = 'endpointslice.kubernetes.io/managed-by'

@@ -8,8 +8,11 @@ import { createClient } from '../../../node/client/client.ts'
 import { Informers } from '../../../node/client/informers.ts'
 import { createAuthority, createPrivateKeyPem, type KeyedCertificate } from '../../../node/identity/ca.ts'
 import { createCsr, issueCertificate } from '../../../node/identity/certificates.ts'
+import { serviceKeyOf } from '../../../node/ingress/model/gateway/dedicated.ts'
+import type { Gateway } from '../../../node/ingress/model/gateway/types.ts'
 import { Ingress } from '../../../node/ingress/proxy/ingress.ts'
 import { systemClock } from '../../../node/platform/clock.ts'
+import { required } from '../../../protocol/base/assert.ts'
 import { FakeApi } from '../api/fake-api.ts'
 import { reservePort } from '../network/ports.ts'
 
@@ -85,6 +88,20 @@ export class GatewaySite {
 
   gateway(name: string, listeners: readonly object[], more: object = {}): void {
     this.put('Gateway', name, { gatewayClassName: 'shoal', listeners, ...more })
+  }
+
+  /** A Gateway with its own address, and the Service that the controllers would give it. */
+  dedicatedGateway(name: string, ip: string, listeners: readonly object[]): void {
+    const root = '/apis/gateway.networking.k8s.io/v1'
+    const own = { metadata: { name }, spec: { controllerName: 'shoal.dev/dedicated-gateway' } }
+    this.api.put(`${root}/gatewayclasses`, own)
+    this.gateway(name, listeners, { gatewayClassName: name })
+    const gateway = required(this.api.get<Gateway>(`${root}/namespaces/default/gateways/${name}`), name)
+    const metadata = {
+      name: serviceKeyOf(gateway).replace('default/', ''),
+      ownerReferences: [{ uid: gateway.metadata.uid }],
+    }
+    this.#put('/api/v1', 'services', name, { metadata, status: { loadBalancer: { ingress: [{ ip }] } } })
   }
 
   secret(name: string, { cert, key }: Pair): void {

@@ -1,6 +1,7 @@
 // Conditions as Gateway API wants them written: each for the generation that was looked at, with the time at which its
 // status last changed, and beside those of others. Pure. Source: Gateway API, GEP-1364.
 import { timestamp } from '../../../base/clock.ts'
+import { invalidSpecCondition } from '../../model/gateway/names.ts'
 import type { Fault } from '../../model/gateway/types.ts'
 import type { Condition } from '../../../objects/generated/meta-v1.ts'
 
@@ -34,6 +35,7 @@ const ownConditions: ReadonlySet<string> = new Set([
   'PartiallyInvalid',
   'OverlappingTLSConfig',
   'InsecureFrontendValidationMode',
+  invalidSpecCondition,
 ])
 
 /** Conditions of others stay; a time changes with its status only. */

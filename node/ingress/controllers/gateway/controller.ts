@@ -10,7 +10,7 @@ import { Lookups } from '../../../client/lookups.ts'
 import { keyOf } from '../../../client/object-cache.ts'
 import { ingressClasses, ingresses, nodes, secrets, services } from '../../../client/resource-types.ts'
 import { gatewayClasses } from '../../client/resource-types.ts'
-import { ownGatewayController } from '../../model/gateway/names.ts'
+import { hasOwnController } from '../../model/gateway/names.ts'
 import type { GatewayClass } from '../../model/gateway/types.ts'
 import { readyAddresses } from '../../../objects/node-address.ts'
 import { sameJson } from '../../../objects/pods/fnv.ts'
@@ -49,13 +49,13 @@ export function gatewayController(deps: ControllerDeps): Controller {
     usedSecrets.forget()
     const snapshot = objects.snapshot()
     const { further } = objects
-    for (const one of snapshot.gatewayClasses.filter(({ spec }) => spec.controllerName === ownGatewayController)) {
+    for (const one of snapshot.gatewayClasses.filter(({ spec }) => hasOwnController(spec))) {
       await writeClass(one)
     }
     if (further === undefined && snapshot.httpRoutes.length === 0) return settled
     // Loaded where there are Gateways, and not with every daemon.
     const { writeAll } = await import('./write-all.ts')
-    await writeAll(deps, further, {
+    return writeAll(deps, further, {
       ...snapshot,
       ingresses: ingressInformer.cache.list(),
       ingressClasses: classInformer.cache.list(),
@@ -64,7 +64,6 @@ export function gatewayController(deps: ControllerDeps): Controller {
       nodePorts: deps.ranges?.nodePorts,
       peers: readyAddresses(nodeInformer.cache.list()),
     })
-    return settled
   }
 
   const watch = (sink: KeySink): (() => void) => {

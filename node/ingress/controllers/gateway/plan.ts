@@ -1,6 +1,7 @@
 // What the cluster's own Gateways and their ListenerSets should say of themselves. Pure; what is decided about
 // them is in node/ingress/model/gateway, where the proxy has it from, too. Source: Gateway API reference v1, conditions
 // and their reasons.
+import { requestedAddresses } from '../../model/gateway/dedicated.ts'
 import { overlap } from '../../model/gateway/hostnames.ts'
 import { isServed, type ListenerView, type SetView, terminatesTls } from '../../model/gateway/listeners.ts'
 import { fullName } from '../../model/gateway/names.ts'
@@ -14,6 +15,7 @@ import type {
   ListenerStatus,
 } from '../../model/gateway/types.ts'
 import { type Claim, claim, warning, withClaims, withoutEffect } from './conditions.ts'
+import { invalidSpec } from './invalid-spec.ts'
 
 export { classConditions } from './class-plan.ts'
 export { routeParents } from './route-plan.ts'
@@ -29,42 +31,38 @@ export interface GatewayFacts {
   readonly clientCertificateFault: Fault | undefined
   /** The addresses of the peers that are Ready. */
   readonly peers: readonly string[]
+  /** For a dedicated Gateway: its addresses, and what to do if one is missing. */
+  readonly dedicated?: { readonly addresses: readonly string[]; readonly remedy: string } | undefined
   readonly nowMs: number
 }
 
-/** Whether a Gateway gets the addresses that it asks for. Every peer serves all Gateways, so only theirs can be had. */
-function addressesOf(
-  { spec }: Gateway,
-  peers: readonly string[],
-): { readonly addresses: readonly GatewayAddress[]; readonly refused?: Fault; readonly missing?: Fault } {
-  const all = peers.map((value): GatewayAddress => ({ type: 'IPAddress', value }))
-  const wanted = (spec.addresses ?? []).filter(({ value = '' }) => value !== '')
-  const [strange] = (spec.addresses ?? []).filter(({ type = 'IPAddress' }) => type !== 'IPAddress')
-  if (strange !== undefined)
-    return {
-      addresses: [],
-      refused: {
-        reason: 'UnsupportedAddress',
-        message: `Shoal has no addresses of the type ${strange.type}. Leave spec.addresses out.`,
-      },
-    }
-  const away = wanted.find(({ value }) => !peers.includes(value ?? ''))
-  if (away !== undefined)
-    return {
-      addresses: [],
-      missing: {
-        reason: 'AddressNotUsable',
-        message: `${away.value} is not the address of a node that is Ready. Leave spec.addresses out.`,
-      },
-    }
-  if (all.length === 0)
-    return { addresses: [], missing: { reason: 'AddressNotAssigned', message: 'No node is Ready.' } }
-  return {
-    addresses:
-      wanted.length === 0
-        ? all.slice(0, statusAddressesMost)
-        : wanted.map(({ value }) => ({ type: 'IPAddress', value })),
+/** Whether a Gateway gets the addresses that it asks for. Unless it is dedicated, only the peers' can be had. */
+function addressesOf({ gateway, peers, dedicated }: GatewayFacts): {
+  readonly addresses: readonly GatewayAddress[]
+  readonly refused?: Fault
+  readonly missing?: Fault
+} {
+  const strange = gateway.spec.addresses?.find(({ type = 'IPAddress' }) => type !== 'IPAddress')
+  if (strange !== undefined) {
+    const message = `Shoal has no addresses of the type ${strange.type}. Leave spec.addresses out.`
+    return { addresses: [], refused: { reason: 'UnsupportedAddress', message } }
   }
+  const available = dedicated?.addresses ?? peers
+  const wanted = requestedAddresses(gateway)
+  const away = wanted.find((address) => !available.includes(address))
+  if (away !== undefined) {
+    const message =
+      dedicated === undefined
+        ? `${away} is not the address of a node that is Ready. Leave spec.addresses out, or use a dedicated class for an address of a pool.`
+        : `${away} was not assigned. Request only one address, a free one of a pool. ${dedicated.remedy}`
+    return { addresses: [], missing: { reason: 'AddressNotUsable', message } }
+  }
+  if (available.length === 0) {
+    const message = dedicated === undefined ? 'No node is Ready.' : `It has no address from a pool. ${dedicated.remedy}`
+    return { addresses: [], missing: { reason: 'AddressNotAssigned', message } }
+  }
+  const shown = wanted.length === 0 ? available.slice(0, statusAddressesMost) : wanted
+  return { addresses: shown.map((value) => ({ type: 'IPAddress', value })) }
 }
 
 /** Gateway API reference, GatewayStatus, `addresses`. */
@@ -135,14 +133,14 @@ const listenersOf = ({ listeners }: GatewayFacts, set: ListenerSet | undefined):
   listeners.filter((one) => one.set === set)
 
 /** What is wrong with a Gateway, whatever its listeners are. */
-function refusalOf({ gateway, peers }: GatewayFacts): Fault | undefined {
+function refusalOf(facts: GatewayFacts): Fault | undefined {
   const parameters = {
     reason: 'InvalidParameters',
     message: 'Shoal takes no parameters: leave infrastructure.parametersRef out.',
   }
   return (
-    addressesOf(gateway, peers).refused ??
-    (gateway.spec.infrastructure?.parametersRef === undefined ? undefined : parameters)
+    addressesOf(facts).refused ??
+    (facts.gateway.spec.infrastructure?.parametersRef === undefined ? undefined : parameters)
   )
 }
 
@@ -165,12 +163,12 @@ export function gatewayStatus(
   routes: readonly RouteView[],
   peers: readonly string[],
   nowMs: number,
-  { sets = [], clientCertificateFault }: Partial<Pick<GatewayFacts, 'sets' | 'clientCertificateFault'>> = {},
+  { sets = [], clientCertificateFault, dedicated }: Partial<GatewayFacts> = {},
 ): GatewayStatus {
-  const facts = { gateway, listeners, sets, routes, clientCertificateFault, peers, nowMs }
+  const facts = { gateway, listeners, sets, routes, clientCertificateFault, peers, dedicated, nowMs }
   const { infrastructure, allowedListeners } = gateway.spec
   const own = listenersOf(facts, undefined)
-  const { addresses, refused, missing } = addressesOf(gateway, peers)
+  const { addresses, refused, missing } = addressesOf(facts)
   const { some } = unservedOf(own)
   const noneServed = listeners.some(isServed) ? undefined : some
   const invalid = refused ?? noneServed
@@ -195,6 +193,7 @@ export function gatewayStatus(
       'InsecureFrontendValidationMode',
       listeners.some(({ clients }) => clients?.isOptional === true) ? insecure : undefined,
     ),
+    ...invalidSpec('Gateway', gateway),
   ]
   const attachedListenerSets = sets.filter((one) => setRefusal(one, facts) === undefined).length
   // Definitions from before ListenerSets would drop the count, and it would be written again and again.
@@ -213,10 +212,11 @@ export function setStatus(view: SetView, facts: GatewayFacts): NonNullable<Liste
   const { metadata, status } = view.set
   const own = listenersOf(facts, view.set)
   const refused = setRefusal(view, facts)
-  const { missing } = addressesOf(facts.gateway, facts.peers)
+  const { missing } = addressesOf(facts)
   const claims = [
     acceptance(refused, unservedOf(own).some),
     claim('Programmed', refused ?? (missing && { reason: 'ParentNotProgrammed', message: missing.message })),
+    ...invalidSpec('ListenerSet', view.set),
   ]
   return {
     conditions: withClaims(status?.conditions, claims, metadata.generation, facts.nowMs),

@@ -3,8 +3,14 @@
 // PolicyStatus.
 import { type PolicyIndex, targetFault } from '../../model/gateway/backend-tls.ts'
 import { terminatesTls } from '../../model/gateway/listeners.ts'
-import { fullName, gatewayGroup, ownGatewayController } from '../../model/gateway/names.ts'
-import { type BackendView, filtersOf, type ParentView, type RouteView } from '../../model/gateway/routes.ts'
+import {
+  dedicatedGatewayController,
+  fullName,
+  gatewayGroup,
+  hasOwnController as isOwn,
+  ownGatewayController,
+} from '../../model/gateway/names.ts'
+import { type BackendView, filtersOf, kindOf, type ParentView, type RouteView } from '../../model/gateway/routes.ts'
 import type {
   AncestorStatus,
   BackendTlsPolicy,
@@ -15,12 +21,13 @@ import type {
 } from '../../model/gateway/types.ts'
 import type { Service } from '../../../objects/generated/core-v1.ts'
 import { type Claim, claim, warning, withClaims, withoutEffect } from './conditions.ts'
+import { invalidSpec } from './invalid-spec.ts'
 
 /** In one order, whatever order the fields of a reference came in. */
 const keysOfParent = ['group', 'kind', 'namespace', 'name', 'sectionName', 'port']
 const isSameParent = (a: ParentReference, b: ParentReference): boolean =>
   JSON.stringify(a, keysOfParent) === JSON.stringify(b, keysOfParent)
-const isOwn = ({ controllerName }: ParentStatus | AncestorStatus): boolean => controllerName === ownGatewayController
+const controllerFor = (isDedicated = false): string => (isDedicated ? dedicatedGatewayController : ownGatewayController)
 
 const backendsOf = ({ rules }: RouteView): readonly BackendView[] =>
   rules.flatMap(({ backends, mirrors }) => [...backends, ...mirrors.values()])
@@ -35,7 +42,11 @@ function unresolvedOf(view: RouteView): Fault | undefined {
   return backendsOf(view).find(({ fault }) => fault !== undefined)?.fault
 }
 
-function parentClaims({ refused, forfeited = [] }: ParentView, view: RouteView): readonly Claim[] {
+function parentClaims(
+  { refused, attachments, forfeited = [] }: ParentView,
+  view: RouteView,
+  shadowed: Fault | undefined,
+): readonly Claim[] {
   const dropped = view.rules.flatMap((rule, at) => (rule.dropped === undefined ? [] : [{ at, ...rule.dropped }]))
   const [first] = refused === undefined ? dropped : []
   const partly = first && {
@@ -50,17 +61,24 @@ function parentClaims({ refused, forfeited = [] }: ParentView, view: RouteView):
     claim('Accepted', refused, forfeited[0]?.message ?? ignored),
     claim('ResolvedRefs', unresolvedOf(view)),
     ...warning('PartiallyInvalid', partly),
+    ...warning('Conflicted', shadowed ?? attachments.flatMap(({ at }) => at.conflict ?? [])[0]),
+    ...invalidSpec(kindOf(view.route), view.route),
   ]
 }
 
 /** What the status of a route says of its parents: of the cluster's own Gateways anew, and of others as before. */
-export function routeParents(view: RouteView, nowMs: number): readonly ParentStatus[] {
+export function routeParents(
+  view: RouteView,
+  nowMs: number,
+  shadowed?: ReadonlyMap<ParentView, Fault>,
+): readonly ParentStatus[] {
   const { metadata, status } = view.route
   const before = status?.parents ?? []
   const own = view.parents.map((parent): ParentStatus => {
     const old = before.find((one) => isOwn(one) && isSameParent(one.parentRef, parent.reference))
-    const conditions = withClaims(old?.conditions, parentClaims(parent, view), metadata.generation, nowMs)
-    return { parentRef: parent.reference, controllerName: ownGatewayController, conditions }
+    const claims = parentClaims(parent, view, shadowed?.get(parent))
+    const conditions = withClaims(old?.conditions, claims, metadata.generation, nowMs)
+    return { parentRef: parent.reference, controllerName: controllerFor(parent.isDedicated), conditions }
   })
   return [...before.filter((one) => !isOwn(one)), ...own]
 }
@@ -100,6 +118,7 @@ function policyClaims(
   return [
     claim('Accepted', misplaced ?? view.refused, withoutEffect({ options: policy.spec.options })),
     claim('ResolvedRefs', view.unresolved),
+    ...invalidSpec('BackendTLSPolicy', policy),
   ]
 }
 
@@ -109,27 +128,22 @@ export function policyAncestors(
   index: PolicyIndex,
   uses: ReadonlyMap<Gateway, ReadonlySet<Service>>,
   nowMs: number,
+  dedicated: readonly Gateway[] = [],
 ): readonly AncestorStatus[] {
   const before = policy.status?.ancestors ?? []
-  const own = [...uses].flatMap(
-    ([
+  const own = [...uses].flatMap(([gateway, services]): readonly AncestorStatus[] => {
+    const claims = policyClaims(policy, index, services)
+    if (claims === undefined) return []
+    const { namespace = '', name = '' } = gateway.metadata
+    const ancestorRef = { group: gatewayGroup, kind: 'Gateway', namespace, name }
+    const old = before.find((one) => isOwn(one) && isSameParent(one.ancestorRef, ancestorRef))
+    return [
       {
-        metadata: { namespace = '', name = '' },
+        ancestorRef,
+        controllerName: controllerFor(dedicated.includes(gateway)),
+        conditions: withClaims(old?.conditions, claims, policy.metadata.generation, nowMs),
       },
-      services,
-    ]): readonly AncestorStatus[] => {
-      const claims = policyClaims(policy, index, services)
-      if (claims === undefined) return []
-      const ancestorRef = { group: gatewayGroup, kind: 'Gateway', namespace, name }
-      const old = before.find((one) => isOwn(one) && isSameParent(one.ancestorRef, ancestorRef))
-      return [
-        {
-          ancestorRef,
-          controllerName: ownGatewayController,
-          conditions: withClaims(old?.conditions, claims, policy.metadata.generation, nowMs),
-        },
-      ]
-    },
-  )
+    ]
+  })
   return [...before.filter((one) => !isOwn(one)), ...own].slice(0, ancestorsMost)
 }

@@ -1,4 +1,4 @@
-// The listeners of the cluster's own Gateways and of their ListenerSets, and what is wrong with each. All Gateways
+// The listeners of the cluster's own Gateways and of their ListenerSets, and what is wrong with each. Most Gateways
 // share the addresses of the peers, so what they ask of a port is decided together: the older one has it. The proxy
 // opens the ports of those that are sound, the controller tells the rest; both decide here. Pure. Source: Gateway API
 // reference, Listener, ListenerSet, and the reasons of ListenerStatus.
@@ -11,7 +11,8 @@ import {
   resolveAuthorities,
   resolvePair,
 } from './certificates.ts'
-import { admitsNamespace, fullName, gatewayGroup, keyOfReference, ownGatewayController } from './names.ts'
+import { isDedicated } from './dedicated.ts'
+import { admitsNamespace, fullName, gatewayGroup, hasOwnController, keyOfReference } from './names.ts'
 import type { ClientValidation, Fault, Gateway, GatewayClass, Listener, ListenerSet, RouteKind } from './types.ts'
 
 export type { Fault }
@@ -32,6 +33,8 @@ interface Entry {
   /** Undefined for the Gateway's own. */
   readonly set: ListenerSet | undefined
   readonly listener: Listener
+  /** The Gateway has its own addresses. */
+  readonly isDedicated?: boolean
 }
 
 /** One listener, and why it is not served. */
@@ -75,9 +78,7 @@ const order = ({ creationTimestamp = '', namespace = '', name = '' }: Gateway['m
 
 /** The Gateways of Shoal's classes, the oldest first. */
 export function ownGateways({ classes, gateways }: Pick<GatewayWorld, 'classes' | 'gateways'>): readonly Gateway[] {
-  const own = new Set(
-    classes.filter(({ spec }) => spec.controllerName === ownGatewayController).map(({ metadata }) => metadata.name),
-  )
+  const own = new Set(classes.filter(({ spec }) => hasOwnController(spec)).map(({ metadata }) => metadata.name))
   return gateways
     .filter(({ metadata, spec }) => metadata.deletionTimestamp === undefined && own.has(spec.gatewayClassName))
     .sort(byAge)
@@ -177,6 +178,12 @@ function unacceptableIn(listener: Listener, nodePorts: PortRange): Fault | undef
   return undefined
 }
 
+/** Whether two listeners of one port are at the same address. A shared UDP socket occupies all addresses. */
+function shareAddress(a: Entry, b: Entry): boolean {
+  const shared = [a, b].filter((one) => one.isDedicated !== true).length
+  return a.gateway === b.gateway || shared === 2 || (shared === 1 && a.listener.protocol === 'UDP')
+}
+
 /** Why a listener cannot be beside those that have its port already. */
 function conflictWith(holders: readonly Entry[], { gateway, set, listener }: Entry): Fault | undefined {
   const [first] = holders
@@ -259,7 +266,12 @@ function entriesOf(gateway: Gateway, world: GatewayWorld): readonly Entry[] {
     .filter(({ isAllowed }) => isAllowed)
     .map(({ set }) => set)
   return [undefined, ...sets].flatMap((set) =>
-    (set ?? gateway).spec.listeners.map((listener) => ({ gateway, set, listener })),
+    (set ?? gateway).spec.listeners.map((listener) => ({
+      gateway,
+      set,
+      listener,
+      isDedicated: isDedicated(gateway, world.classes),
+    })),
   )
 }
 
@@ -273,7 +285,8 @@ export function viewListeners(world: GatewayWorld): readonly ListenerView[] {
     .map((entry): ListenerView => {
       const { listener } = entry
       const before = holders.get(socketOf(listener)) ?? []
-      const conflict = protocols.has(listener.protocol) ? conflictWith(before, entry) : undefined
+      const rivals = before.filter((one) => shareAddress(one, entry))
+      const conflict = protocols.has(listener.protocol) ? conflictWith(rivals, entry) : undefined
       const impossible =
         conflict === undefined ? unacceptableIn(listener, world.nodePorts ?? earlierNetwork.nodePorts) : undefined
       if ((conflict ?? impossible) === undefined) holders.set(socketOf(listener), [...before, entry])

@@ -10,6 +10,18 @@ export const gatewayRelease = 'v1.6.1'
 export const ownGatewayClass = 'shoal'
 /** What its `spec.controllerName` says, and what Shoal signs its part of a route's status with. */
 export const ownGatewayController = 'shoal.dev/gateway'
+/**
+ * The same for a class whose Gateways each get their own address. A class cannot change its controller, so no Gateway
+ * moves unasked, and earlier builds do not serve these on the nodes' addresses.
+ */
+export const dedicatedGatewayController = 'shoal.dev/dedicated-gateway'
+
+/** Whether a class, or an entry of a status, is Shoal's. */
+export const hasOwnController = ({ controllerName }: { readonly controllerName: string }): boolean =>
+  controllerName === ownGatewayController || controllerName === dedicatedGatewayController
+
+/** The condition of a stored object that the definitions would refuse now. */
+export const invalidSpecCondition = 'shoal.dev/InvalidSpec'
 
 /** Who refers to something: the kind of this group, in this namespace. */
 export interface Referrer {

@@ -40,6 +40,8 @@ export interface Attachment {
 /** What a route is to one of the Gateways or ListenerSets that it names. */
 export interface ParentView {
   readonly reference: ParentReference
+  /** The Gateway has its own addresses. */
+  readonly isDedicated?: boolean | undefined
   /** Why it is not accepted there. A route of which no rule can be followed stays attached, to refuse its requests. */
   readonly refused: Fault | undefined
   readonly attachments: readonly Attachment[]
@@ -212,8 +214,10 @@ function parentOf(
   // A Gateway of somebody else, or none: not ours to speak of.
   if (all.length === 0) return undefined
   const parent = `${kind} ${namespace}/${name}`
+  const isDedicated = all[0]?.isDedicated
   const refused = (reason: string, message: string): ParentView => ({
     reference,
+    isDedicated,
     refused: { reason, message },
     attachments: [],
   })
@@ -234,7 +238,7 @@ function parentOf(
     .filter(({ hosts }) => hosts.length > 0)
   if (attachments.length === 0)
     return refused('NoMatchingListenerHostname', `No listener of the ${parent} is for one of its hosts.`)
-  return { reference, refused: undefined, attachments }
+  return { reference, isDedicated, refused: undefined, attachments }
 }
 
 /** All that is decided about a route by itself; parents that are not the cluster's own are left out. */

@@ -24,6 +24,8 @@ export interface Claim {
   readonly by: string
   /** Namespaces that may serve parts of what it serves; `*` for all. */
   readonly sharedWith: readonly string[]
+  /** It is served at a Gateway's own addresses, and not at the nodes'. */
+  readonly isDedicated?: boolean | undefined
 }
 
 /** What one namespace has of a host. */

@@ -20,7 +20,7 @@ const matchOf = ({ path }: HttpMatch): Pick<Claim, 'path' | 'match'> => ({
 /** The claims of a route on one host, by its matches. */
 function claimsAt(
   { route, rules }: RouteView,
-  { at: { gateway, listener, clients } }: Attachment,
+  { at: { gateway, listener, clients, isDedicated } }: Attachment,
   host: string,
 ): ReadonlyMap<HttpMatch, Claim> {
   const { namespace = '', name = '', creationTimestamp = '' } = route.metadata
@@ -33,6 +33,7 @@ function claimsAt(
     since: creationTimestamp,
     by: `${kindOf(route)} ${namespace}/${name}`,
     sharedWith: sharedBy(gateway.metadata.annotations),
+    isDedicated,
   }
   const matches = rules.flatMap(({ rule }) => matchesOf(rule))
   return new Map(

@@ -2,7 +2,7 @@
 // back, and stays with that endpoint while it serves. What cannot be delivered is dropped, as anywhere in UDP. Source:
 // Gateway API reference, UDPRoute.
 import { createSocket, type RemoteInfo, type Socket } from 'node:dgram'
-import { isIPv6 } from 'node:net'
+import { isIPv4, isIPv6 } from 'node:net'
 import { messageOf } from '../../../base/errors.ts'
 import type { Listeners } from '../../../network/listeners.ts'
 import type { Backend } from '../../../network/proxy/model.ts'
@@ -10,7 +10,7 @@ import { backendKey } from '../endpoints.ts'
 import { shareOf } from '../gateway-rules.ts'
 import type { DatagramRoute } from '../gateway-table.ts'
 import type { Target } from '../types.ts'
-import { datagramFlows, datagramIdleMs, datagramQueueBytes } from './limits.ts'
+import { datagramFlows, datagramIdleMs, datagramQueueBytes, datagramRebindMs } from './limits.ts'
 
 /** What the ports need of the proxy. */
 export interface DatagramDeps {
@@ -32,17 +32,17 @@ function send(socket: Socket, datagram: Buffer, { address, port }: Backend): voi
   if (socket.getSendQueueSize() < datagramQueueBytes) socket.send(datagram, port, address)
 }
 
-/** Binds a port of all addresses: of both families, where there are two. */
-function bound(port: number, type: 'udp4' | 'udp6' = 'udp6'): Promise<Socket> {
+/** Binds a port of one address, or of all: of both families, where there are two. */
+function bound(port: number, address: string | undefined, type: 'udp4' | 'udp6'): Promise<Socket> {
   return new Promise((resolve, reject) => {
     const socket = createSocket(type)
     const failed = (error: NodeJS.ErrnoException): void => {
       socket.close()
-      if (type === 'udp6' && error.code === 'EAFNOSUPPORT') resolve(bound(port, 'udp4'))
+      if (type === 'udp6' && error.code === 'EAFNOSUPPORT') resolve(bound(port, address, 'udp4'))
       else reject(error)
     }
     socket.once('error', failed)
-    socket.bind(port, () => resolve(socket.removeListener('error', failed)))
+    socket.bind(port, address, () => resolve(socket.removeListener('error', failed)))
   })
 }
 
@@ -61,8 +61,10 @@ class DatagramPort {
 
   /** Rejects when the port is taken. */
   async open(): Promise<void> {
-    const { port } = this.route
-    const socket = await this.#deps.listeners.bind({ port }, () => bound(port))
+    const { port, address } = this.route
+    const type = isIPv4(address ?? '') ? 'udp4' : 'udp6'
+    const at = address === undefined ? { port } : { port, host: address }
+    const socket = await this.#deps.listeners.bind(at, () => bound(port, address, type))
     if (this.#isClosed) return void socket.close()
     this.#socket = socket
     socket.on('message', (datagram, client) => this.#pass(socket, datagram, client))
@@ -130,10 +132,12 @@ class DatagramPort {
   }
 }
 
+const socketKey = ({ address = '*', port }: DatagramRoute): string => `${address} ${port}`
+
 /** See the head of this file. */
 export class Datagrams {
   readonly #deps: DatagramDeps
-  readonly #ports = new Map<number, DatagramPort>()
+  readonly #ports = new Map<string, DatagramPort>()
 
   constructor(deps: DatagramDeps) {
     this.#deps = deps
@@ -141,15 +145,15 @@ export class Datagrams {
 
   /** Serves these ports and closes others; one that is taken is told of, and tried again with the next call. */
   use(routes: readonly DatagramRoute[]): void {
-    for (const [number, port] of this.#ports) {
-      const route = routes.find((one) => one.port === number)
+    for (const [key, port] of this.#ports) {
+      const route = routes.find((one) => socketKey(one) === key)
       if (route !== undefined) port.route = route
       else {
         port.close()
-        this.#ports.delete(number)
+        this.#ports.delete(key)
       }
     }
-    for (const route of routes) if (!this.#ports.has(route.port)) this.#open(route)
+    for (const route of routes) if (!this.#ports.has(socketKey(route))) this.#open(route)
   }
 
   /** To be called when routes or endpoints have changed. */
@@ -159,9 +163,15 @@ export class Datagrams {
 
   #open(route: DatagramRoute): void {
     const port = new DatagramPort(route, this.#deps)
-    this.#ports.set(route.port, port)
-    port.open().catch((error: unknown) => {
-      if (this.#ports.get(route.port) === port) this.#ports.delete(route.port)
+    const key = socketKey(route)
+    this.#ports.set(key, port)
+    const retry = (): void => {
+      if (this.#ports.get(key) === port) this.#open(port.route)
+    }
+    port.open().catch((error: NodeJS.ErrnoException) => {
+      // Another node announces the address now. Only a socket that is bound to it replies from it.
+      if (error.code === 'EADDRNOTAVAIL') return void setTimeout(retry, datagramRebindMs).unref()
+      if (this.#ports.get(key) === port) this.#ports.delete(key)
       this.#deps.closed(route.port, messageOf(error))
     })
   }

@@ -11,3 +11,6 @@ export const datagramFlows = 4_096
 export const datagramIdleMs = 120_000
 /** Bytes that wait to be sent from one socket; further datagrams are dropped. */
 export const datagramQueueBytes = 262_144
+
+/** How often a node checks whether a dedicated Gateway's address has come to it, to bind its UDP ports. */
+export const datagramRebindMs = 1_000

@@ -73,6 +73,9 @@ const redirectOf = ({ scheme, hostname, port, path, statusCode }: RequestRedirec
   status: statusCode ?? 302,
 })
 
+/** Earlier definitions accepted `https://*shop.test`, which would admit other people's domains. */
+const hasLooseWildcard = (origin: string): boolean => origin.includes('*') && !/\*\.|(^|:|\/\/)\*(:\d+)?$/.test(origin)
+
 const crossOriginOf = ({
   allowOrigins = [],
   allowCredentials = false,
@@ -81,7 +84,7 @@ const crossOriginOf = ({
   exposeHeaders = [],
   maxAge = 5,
 }: CorsFilter): CrossOrigin => ({
-  origins: allowOrigins,
+  origins: allowOrigins.filter((origin) => !hasLooseWildcard(origin)),
   withCredentials: allowCredentials,
   methods: allowMethods,
   headers: allowHeaders,

@@ -53,7 +53,7 @@ export class ThreadPool {
 
   /** The open connections of all threads. */
   get connections(): number {
-    return this.#workers.reduce((sum, { connections }) => sum + connections, this.server.doors.connections)
+    return [...this.#workers, ...this.server.allDoors].reduce((sum, { connections }) => sum + connections, 0)
   }
 
   use(table: TableNews): void {
@@ -73,7 +73,7 @@ export class ThreadPool {
   rotateTickets(): void {
     const secret = randomFillSync(this.#shared.ticketSecret)
     this.tellAll({ kind: 'tickets', secret })
-    this.server.doors.rotateTickets(secret)
+    for (const doors of this.server.allDoors) doors.rotateTickets(secret)
   }
 
   tellAll(order: WorkerOrder): void {
@@ -157,8 +157,7 @@ export class ThreadPool {
 
   /** Clients that keep their connections would never reach the new thread, so some are asked to reconnect. */
   #activate(worker: ProxyThread): void {
-    const { doors } = this.server
-    doors.shed(Math.min(doors.connections, maxShedConnections))
+    for (const doors of this.server.allDoors) doors.shed(Math.min(doors.connections, maxShedConnections))
     for (const other of this.#inState('active')) {
       other.tell({ kind: 'shed', count: Math.min(other.connections, maxShedConnections) })
     }

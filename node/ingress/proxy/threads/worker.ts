@@ -60,14 +60,14 @@ function obey(order: WorkerOrder): void {
       return server.useEndpoints(order.news)
     case 'connection':
       order.socket.once('close', () => Atomics.sub(connections, 0, 1))
-      return server.doors.enter(order.socket, order.door)
+      return server.enter(order.socket, order.door)
     case 'verdict':
       waiting.get(order.id)?.(order.verdict)
       return void waiting.delete(order.id)
     case 'tickets':
-      return server.doors.rotateTickets(order.secret)
+      return server.allDoors.forEach((doors) => doors.rotateTickets(order.secret))
     case 'shed':
-      return server.doors.shed(order.count)
+      return server.allDoors.forEach((doors) => doors.shed(order.count))
     case 'ping':
       return report({ kind: 'pong', traffic: traffic.take() })
     case 'collect':

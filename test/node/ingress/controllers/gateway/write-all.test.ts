@@ -101,7 +101,8 @@ describe('ingress / controllers / gateway / write all', () => {
       {},
       'younger',
     )
-    for (const kind of ['GRPCRoute', 'TLSRoute', 'TCPRoute', 'UDPRoute']) route(kind, 'one')
+    for (const kind of ['GRPCRoute', 'TCPRoute', 'UDPRoute']) route(kind, 'one')
+    route('TLSRoute', 'one', { hostnames: ['a.test'] })
     route('TCPRoute', 'wrong', { parentRefs: [{ name: 'web', sectionName: 'udp' }] })
     await plane.run()
     deepEqual(
@@ -147,7 +148,8 @@ describe('ingress / controllers / gateway / write all', () => {
 
   it('a route says which rules it refuses, and which fields have no effect', async () => {
     gateway([http('http')])
-    route('HTTPRoute', 'some', { rules: [{ retry: { attempts: 2 } }, { filters: [{ type: 'ExtensionRef' }] }] })
+    const extension = { type: 'ExtensionRef', extensionRef: { group: 'a.test', kind: 'Login', name: 'staff' } }
+    route('HTTPRoute', 'some', { rules: [{ retry: { attempts: 2 } }, { filters: [extension] }] })
     route('HTTPRoute', 'all', { rules: [{ filters: [{ type: 'ExternalAuth' }] }] })
     await plane.run()
     const some = routeConditions('httproutes', 'some')
@@ -155,7 +157,7 @@ describe('ingress / controllers / gateway / write all', () => {
     match(some?.map(({ message }) => message).join('\n') ?? '', /no effect in Shoal: retry[^]*\nDropped Rule 1: /)
     deepEqual(
       [amiss(routeConditions('httproutes', 'all')), gatewayStatus()?.listeners?.[0]?.attachedRoutes],
-      ['Accepted=False UnsupportedValue', 1],
+      ['Accepted=False UnsupportedValue, shoal.dev/InvalidSpec=True UnsupportedValue', 1],
     )
   })
 

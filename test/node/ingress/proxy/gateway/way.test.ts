@@ -296,4 +296,16 @@ describe('ingress / proxy / gateway / way', () => {
       [502, 502, 500],
     )
   })
+  it('ignores a stored origin whose wildcard reaches into other domains', async () => {
+    const port = await plainGateway('origins')
+    const cors = {
+      allowCredentials: true,
+      allowOrigins: ['https://*shop.test', 'https://shop.*', 'https://*.a.test', 'http://localhost:*'],
+    }
+    route('origins', 'origins', [], { filters: [{ type: 'CORS', cors }], backendRefs: [web] })
+    const isAllowed = async (origin: string): Promise<boolean> =>
+      'access-control-allow-origin' in (await answers(200, port, 'a.test', '/', { headers: { origin } })).headers
+    const origins = ['https://othershop.test', 'https://shop.other.test', 'https://b.a.test', 'http://localhost:3000']
+    deepEqual(await Promise.all(origins.map(isAllowed)), [false, false, true, true])
+  })
 })
