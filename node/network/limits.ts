@@ -65,7 +65,7 @@ export const ingressResetBurst = 1_000
 export const ingressResetsPerSecond = 64
 /** A backend that does not accept a connection in this time counts as refusing it. */
 export const ingressConnectTimeoutMs = 2_000
-/** Connections of one proxy thread to one backend for requests without a body; a request beyond goes to another endpoint. */
+/** Connections of one proxy thread to one backend of HTTP/1.1; a request beyond goes to another endpoint. */
 export const ingressBackendConnections = 16_384
 /** Connections of one proxy thread to one backend that are kept while nothing is asked; more are closed. */
 export const ingressKeptConnections = 256

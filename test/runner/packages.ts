@@ -50,6 +50,7 @@ export const declaredPackages: Readonly<Record<string, readonly string[]>> = {
   ],
   shellcheck: ['shellcheck'],
   'e2e-anywhere': ['tcpdump'],
+  'e2e-beside-nginx': ['nginx'],
   'e2e-builders': ['docker.io', 'podman'],
   'e2e-clocks': ['faketime'],
   'e2e-clocks.long': ['faketime'],

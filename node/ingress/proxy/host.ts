@@ -36,7 +36,7 @@ export interface IngressProxy {
 
 /** What the proxy has only in an edge process. */
 export interface EdgeDeps {
-  /** The daemon's, which holds the access log. */
+  /** The daemon's, which holds the access log and buffered requests. */
   readonly dataDirectory: string
   readonly logger: Logger
 }
@@ -89,7 +89,12 @@ export class IngressHost {
     const closed = (port: number, reason: string): void => this.#report({ kind: 'closed', port, reason })
     const createServer = (parts: ServerParts): IngressServer =>
       new IngressServer(broken, ingressTimes, closed, this.#listeners, parts)
-    this.#pool = new ThreadPool(createServer, this.traffic, this.#edge?.logger ?? silentLogger)
+    this.#pool = new ThreadPool(
+      createServer,
+      this.traffic,
+      this.#edge?.logger ?? silentLogger,
+      this.#edge?.dataDirectory,
+    )
     this.#scaler = this.#edge && new Scaler(this.#pool, this.#edge.logger)
     const failure = this.#pool.server.start(ports).then(() => undefined, messageOf)
     // In the same turn, so that no client arrives before the table.

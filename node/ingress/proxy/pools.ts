@@ -6,7 +6,7 @@ import { ingressBackendConnections, ingressKeptConnections, ingressKeptForBodies
 import type { Backend } from '../../network/proxy/model.ts'
 import { backendIn, dial, type Dialing, lineKey, whenEstablished } from './dialing.ts'
 import type { Fields } from './exchange.ts'
-import { type BackendRequest, headOf, sendBody, writeInBatch } from './requests.ts'
+import { type BackendRequest, headOf, readOnAfterReset, sendBody, writeInBatch } from './requests.ts'
 import { type ResponseHead, ResponseReader, type ResponseSink } from './responses.ts'
 import type { IngressTimes } from './times.ts'
 import type { Asker, BackendAnswer, BackendFailure, Cancel } from './types.ts'
@@ -84,6 +84,7 @@ class Pool {
     const socket = dial(this.#backend, this.#dialing, this.#times, 'http/1.1', { buffer: nextReadBuffer, callback })
     const line: Line = { socket, errand: undefined, kept: undefined }
     this.#count++
+    readOnAfterReset(socket)
     // What is wrong with a connection is told by its closing.
     socket.on('error', () => socket.destroy())
     socket.on('timeout', () => line.errand?.timedOut())

@@ -1,19 +1,24 @@
 // Has a Service answer a request, and passes bodies and trailers on as they come in both directions. A backend that
 // refuses is passed over for another, and so is one that ends before it has answered a read. Framing is never passed
-// through: node:http and node:http2 read each message strictly and write it anew, so that no two readers can disagree.
+// through: each message is read strictly and written anew, so that no two readers can disagree.
 // It finds no route.
 import { STATUS_CODES } from 'node:http'
 import { Transform } from 'node:stream'
+import { reportIfUnexpected } from '../../base/exceptions.ts'
 import { ingressTries } from '../../network/limits.ts'
 import type { Backend } from '../../network/proxy/model.ts'
+import type { RequestBuffers } from './annotated/buffering.ts'
 import { type Ask, Copying } from './copying.ts'
 import { type Exchange, type Fields, type Sent, whenWhole } from './exchange.ts'
-import { edited, endToEnd, type HeaderEdits, valuesOf } from './forwarding.ts'
+import { edited, endToEnd, type HeaderEdits, valuesOf, without } from './forwarding.ts'
 import { forClient } from './gateway/grpc.ts'
 import { repeatable } from './pools.ts'
 import { timerMs } from './times.ts'
 import { inTurn } from './traffic/round-robin.ts'
 import type { BackendAnswer, BackendFailure, Cancel, OwnAnswer, Target } from './types.ts'
+
+/** Further 103 responses to one request are dropped: they would pile up before a client that does not read. */
+const maxHints = 16
 
 /** Who is to answer a request that was admitted. */
 export interface Delivery {
@@ -22,6 +27,8 @@ export interface Delivery {
   readonly order?: readonly Backend[] | undefined
   /** A longer body is refused. */
   readonly bodyBytes?: number | undefined
+  /** A backend of HTTP/1.1 is asked only once the whole body has come. */
+  readonly buffersBody?: boolean | undefined
   /** Those that an answer of this backend sets besides its own. */
   readonly cookies?: (backend: Backend, status: number) => readonly string[]
 }
@@ -29,6 +36,7 @@ export interface Delivery {
 /** What the relay needs of the proxy. */
 export interface RelayDeps {
   readonly ask: Ask
+  readonly buffers: RequestBuffers
   /** Whether the table still has the backend. */
   isInService(backend: Backend): boolean
   /** Who would answer the request by the table of now. */
@@ -103,7 +111,7 @@ function bounded(exchange: Exchange, mostBytes: number, exceeded: () => void): S
   )
   whenWhole(exchange.body, () => body.end())
   // A request that no backend took is read to its end: the client's next one comes behind it.
-  exchange.onOver(() => body.resume())
+  exchange.onOver(() => exchange.body.unpipe(body).resume())
   const { method, target, headers, client, hasBody } = exchange
   return { method, target, headers, client, hasBody, body, trailers: () => exchange.trailers() }
 }
@@ -130,7 +138,8 @@ export class Relay {
   }
 
   deliver(exchange: Exchange, delivery: Delivery): void {
-    const { target, order, bodyBytes } = delivery
+    const { target, order, bodyBytes = Number.POSITIVE_INFINITY } = delivery
+    const isBuffered = delivery.buffersBody === true && exchange.hasBody && !target.isHttp2
     if (target.backends.length === 0)
       return refuse(
         exchange,
@@ -140,13 +149,32 @@ export class Relay {
     const errand: Errand = { exchange, delivery, sent: exchange, isEnded: false }
     const isRequest = exchange.upgrade === undefined
     if (target.copies !== undefined && isRequest) errand.sent = this.#copying.begin(exchange, target.copies)
-    if (bodyBytes !== undefined && exchange.hasBody)
+    if (isBuffered || (Number.isFinite(bodyBytes) && exchange.hasBody))
       errand.sent = bounded(exchange, bodyBytes, () => this.#end(errand, tooLarge(bodyBytes)))
     if (target.wholeMs !== undefined && isRequest) {
       const timer = setTimeout(() => this.#end(errand, fault('silent', target)), timerMs(target.wholeMs))
       exchange.onOver(() => clearTimeout(timer))
     }
-    this.#try(errand, target, order?.slice(0, ingressTries) ?? inTurn(target.backends))
+    const backends = order?.slice(0, ingressTries) ?? inTurn(target.backends)
+    if (isBuffered) this.#buffer(errand, target, backends)
+    else this.#try(errand, target, backends)
+  }
+
+  #buffer(errand: Errand, target: Target, backends: readonly Backend[]): void {
+    const { exchange } = errand
+    const ready = (sent: Sent): void => {
+      if (errand.isEnded) return
+      errand.sent = sent
+      // The Pods may have been replaced during the upload.
+      const left = backends.filter((backend) => this.#deps.isInService(backend))
+      const successor = left.length === 0 ? this.#deps.successorOf(exchange, target) : undefined
+      this.#try(errand, successor ?? target, successor === undefined ? left : inTurn(successor.backends))
+    }
+    errand.cancel = () => exchange.body.unpipe().resume()
+    this.#deps.buffers.hold(errand.sent, exchange, ready).catch((error: unknown) => {
+      reportIfUnexpected({ loop: 'ingress' }, error)
+      this.#end(errand, own(500, "The body of the request cannot be buffered: the node's disk has failed."))
+    })
   }
 
   /**
@@ -174,13 +202,19 @@ export class Relay {
   #try(errand: Errand, target: Target, [backend, ...others]: readonly Backend[]): void {
     if (backend === undefined) return this.#end(errand, fault('refused', target))
     const { exchange } = errand
+    let hints = 0
     const cancel = this.#deps.ask(errand.sent, backend, target, {
+      hinted: (headers) => {
+        const passed = without(endToEnd(headers), (name) => name === 'content-length')
+        if (hints++ < maxHints) exchange.hint?.(edited(passed, target.answerEdits ?? []))
+      },
       answered: (answer) => {
         if (errand.isEnded) return answer.drop()
         const { status, hasBody, whole } = answer
         const message = answer.message || (STATUS_CODES[status] ?? '')
         const headers = headersOf(answer, backend, target, errand.delivery)
-        if (whole !== undefined && exchange.answerWhole(status, message, headers, whole)) return
+        errand.isEnded = whole !== undefined && exchange.answerWhole(status, message, headers, whole)
+        if (errand.isEnded) return
         if (whole === undefined && exchange.begin(status, message, headers, hasBody))
           return answer.passTo(exchange.answer, (trailers) => this.#finish(errand, trailers))
         answer.drop()

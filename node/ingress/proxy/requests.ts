@@ -52,6 +52,25 @@ export function headOf(request: BackendRequest, defaultHost: string): string | u
   return `${method} ${path} HTTP/1.1\r\nhost: ${host}\r\n${lines}${framingOf(request)}\r\n`
 }
 
+type WriteCallback = (error?: NodeJS.ErrnoException | null) => void
+
+/**
+ * A backend that refuses an upload often resets the connection right after its response, and Node would discard that
+ * at the next write. Such a write stays pending instead, until the reading side finds the end of the connection.
+ */
+export function readOnAfterReset(socket: Socket): void {
+  const write = socket._write.bind(socket)
+  const writev = socket._writev?.bind(socket)
+  socket._write = (chunk, encoding, done) => write(chunk, encoding, unlessReset(done))
+  if (writev !== undefined) socket._writev = (chunks, done) => writev(chunks, unlessReset(done))
+}
+
+function unlessReset(done: WriteCallback): WriteCallback {
+  return (error) => {
+    if (error?.code !== 'EPIPE' && error?.code !== 'ECONNRESET') done(error)
+  }
+}
+
 const corked: Socket[] = []
 
 function flush(): void {

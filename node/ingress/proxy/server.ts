@@ -1,12 +1,14 @@
 // The reverse proxy of Ingress and Gateways, put together: the doors take requests and connections in, the table says whose they are,
 // the gate applies the annotations of a route that has some, and the relay has a Service answer.
 import type { Socket } from 'node:net'
+import { tmpdir } from 'node:os'
 import { Gathering } from '../../base/gathering.ts'
 import { challengeAnswer } from '../model/challenges.ts'
 import { systemClock } from '../../platform/clock.ts'
 import { ingressPromptBackends } from '../../network/limits.ts'
 import { Listeners } from '../../network/listeners.ts'
 import { isAddressAllowed } from './annotated/access.ts'
+import { RequestBuffers } from './annotated/buffering.ts'
 import { Gate, type GateDeps } from './annotated/gate.ts'
 import { httpsRedirect } from './annotated/rewriting.ts'
 import type { Ask } from './copying.ts'
@@ -42,6 +44,8 @@ function refusalOf({ method, path, client }: Exchange, raw: Fields): OwnAnswer |
 /** What a server shares with those of other threads. It makes its own of what is missing. */
 export interface ServerParts extends Pick<GateDeps, 'limiter' | 'passwords'>, Pick<DoorKeeper, 'divert' | 'ticketSecret'> {
   readonly traffic?: TrafficRecorder
+  /** Where the bodies of requests are buffered. */
+  readonly directory?: string | undefined
 }
 
 export class IngressServer {
@@ -83,6 +87,7 @@ export class IngressServer {
     const ask: Ask = (sent, backend, manner, asker) => this.#upstreams.ask(sent, backend, manner, asker)
     this.#relay = new Relay({
       ask,
+      buffers: new RequestBuffers(parts.directory ?? tmpdir()),
       isInService: (backend) => inService().has(backendKey(backend)),
       successorOf: (exchange, target) => this.#successorOf(exchange, target),
     })

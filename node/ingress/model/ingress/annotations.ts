@@ -148,6 +148,7 @@ function readRequest(values: Values): RequestSettings {
     satisfiesAny: values.optional('satisfy', oneOf('all', 'any')) === 'any' || undefined,
     limits: readLimits(values),
     bodyBytes: values.optional('proxy-body-size', bytes) || undefined,
+    buffersBody: values.optional('proxy-request-buffering', flag) || undefined,
     redirect: readRedirect(values),
     rewrite: values.guarding('rewrite-target', template(/^\S*$/, 'a path')) || undefined,
     upstreamHost: values.optional('upstream-vhost', template(/^[\w.:${}-]+$/, 'a host name')),
@@ -203,7 +204,11 @@ function readCanary(values: Values): Canary {
 }
 
 /** What ingress-nginx does unless it is told otherwise, for the Ingresses of a class that Shoal has taken over. */
-const adoptedDefaults: Annotations = { [`${nginxPrefix}ssl-redirect`]: 'true', [`${nginxPrefix}proxy-body-size`]: '1m' }
+const adoptedDefaults: Annotations = {
+  [`${nginxPrefix}ssl-redirect`]: 'true',
+  [`${nginxPrefix}proxy-body-size`]: '1m',
+  [`${nginxPrefix}proxy-request-buffering`]: 'on',
+}
 
 /** Whether an Ingress sets an annotation of its class aside by one of another name. */
 function isSetAside(name: string, own: Values): boolean {

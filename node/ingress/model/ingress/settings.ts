@@ -101,6 +101,8 @@ export interface RequestSettings {
   readonly satisfiesAny?: boolean | undefined
   readonly limits?: RateLimits | undefined
   readonly bodyBytes?: number | undefined
+  /** The backend is asked only once the whole body has come. */
+  readonly buffersBody?: boolean | undefined
   /** Every request is sent to this template. */
   readonly redirect?: { readonly status: number; readonly to: string } | undefined
   /** Template of the path that the backend is asked for. */

@@ -48,7 +48,6 @@ const switchedOff = /^(|false|off|none)$/i
 /** Annotations of ingress-nginx with the value that says what Shoal does anyway. */
 const alreadySo = new Map([
   ['proxy-buffering', 'off'],
-  ['proxy-request-buffering', 'off'],
   ['proxy-http-version', '1.1'],
   ['load-balance', 'round_robin'],
   ['service-upstream', 'false'],

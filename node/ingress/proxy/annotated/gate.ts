@@ -132,7 +132,7 @@ export class Gate {
 
   #deliver(visit: Visit, admission: Admission): void {
     const { exchange, route, policy, facts, answerEdits } = visit
-    const { rewrite, affinity, bodyBytes, external } = policy
+    const { rewrite, affinity, bodyBytes, buffersBody, external } = policy
     const path = rewrite === undefined ? exchange.target : rewrittenTarget(rewrite, facts)
     if (path === undefined)
       return refuse(exchange, { status: 400, why: 'The path leads out of its route.', headers: [] }, answerEdits)
@@ -151,7 +151,7 @@ export class Gate {
         ? ofServer
         : [...ofServer, cookieHeader(affinity, value, route.path, facts.scheme === 'https')]
     }
-    this.#deps.deliver(exchange, { target, order: stay?.order, bodyBytes, cookies })
+    this.#deps.deliver(exchange, { target, order: stay?.order, bodyBytes, buffersBody, cookies })
   }
 
   #serviceOf({ exchange, route, policy: { canary, affinity } }: Visit): Target {

@@ -11,6 +11,7 @@ import type { TableNews } from '../routing.ts'
 /** What a worker is started with. */
 export interface WorkerSettings {
   readonly ports: IngressPorts
+  readonly directory: string | undefined
   readonly ticketSecret: Uint8Array
   /** One shared number: the connections that were sent to it and have not closed. */
   readonly connections: Int32Array

@@ -35,9 +35,20 @@ export class ThreadPool {
   #turn = 0
   #retryAtMs = 0
 
-  constructor(createServer: (parts: ServerParts) => IngressServer, traffic: TrafficRecorder, logger: Logger) {
+  constructor(
+    createServer: (parts: ServerParts) => IngressServer,
+    traffic: TrafficRecorder,
+    logger: Logger,
+    directory?: string,
+  ) {
     this.#logger = logger
-    this.#shared = { traffic, limiter: new ClientCounts(), passwords: new Passwords(), ticketSecret: randomBytes(32) }
+    this.#shared = {
+      traffic,
+      directory,
+      limiter: new ClientCounts(),
+      passwords: new Passwords(),
+      ticketSecret: randomBytes(32),
+    }
     this.server = createServer({ ...this.#shared, divert: (socket, door) => this.#divert(socket, door) })
   }
 

@@ -13,6 +13,7 @@ export interface SharedParts {
   readonly traffic: TrafficRecorder
   readonly limiter: Limiter
   readonly passwords: Passwords
+  readonly directory: string | undefined
   readonly ticketSecret: Uint8Array
 }
 
@@ -37,7 +38,8 @@ export class ProxyThread {
 
   constructor(shared: SharedParts, ports: IngressPorts) {
     this.#shared = shared
-    const workerData: WorkerSettings = { ports, ticketSecret: shared.ticketSecret, connections: this.#connections }
+    const { directory, ticketSecret } = shared
+    const workerData: WorkerSettings = { ports, directory, ticketSecret, connections: this.#connections }
     this.#worker = new Worker(new URL(import.meta.resolve('./worker.ts')), { name: 'proxy', workerData })
     this.#worker.on('message', (report: WorkerReport) => this.#hear(report))
     this.ready = this.#firstPong.promise

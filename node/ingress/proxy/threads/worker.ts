@@ -10,7 +10,7 @@ import { IngressServer } from '../server.ts'
 import { TrafficRecorder } from '../traffic/recorder.ts'
 import type { Verdict, WorkerOrder, WorkerReport, WorkerSettings } from './messages.ts'
 
-const { ports, ticketSecret, connections }: WorkerSettings = workerData
+const { ports, directory, ticketSecret, connections }: WorkerSettings = workerData
 const main = required(parentPort, 'the main thread')
 const report = (message: WorkerReport): void => main.postMessage(message)
 
@@ -47,6 +47,7 @@ const traffic = new TrafficRecorder((entry) => report({ kind: 'log', entry }))
 // The main thread has the same table, and reports its faults.
 const server = new IngressServer(() => undefined, undefined, undefined, undefined, {
   traffic,
+  directory,
   limiter,
   passwords,
   ticketSecret,
