@@ -8,6 +8,7 @@ import type { Readable, Writable } from 'node:stream'
 import { readTarget } from '../model/ingress/paths.ts'
 import { clientOn, type Connection } from './doors/clients.ts'
 import { type ClientFacts, pairsOf, unpadded, valuesOf, without } from './forwarding.ts'
+import { maxUncountedBytes } from './limits.ts'
 
 /** Names and values in turn, as they came. */
 export type Fields = readonly string[]
@@ -295,7 +296,10 @@ export class Exchange2 implements Exchange {
 
   answerWhole(status: number, message: string, headers: Fields, body: string): boolean {
     if (body === '' || this.method === 'HEAD' || this.isOver) return this.begin(status, message, headers, false)
-    if (!isWritten(() => this.answer.respond([':status', String(status), ...headers]))) return false
+    // A stream that waits for trailers stays open, and so counts for the budget of buffers, until its body is written.
+    const isLarge = body.length > maxUncountedBytes
+    const isBegun = isLarge ? this.begin(status, message, headers, true) : isWritten(() => this.answer.respond([':status', String(status), ...headers]))
+    if (!isBegun) return false
     if (this.answer.writable) this.answer.end(body, 'latin1')
     return true
   }

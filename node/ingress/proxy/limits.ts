@@ -29,6 +29,8 @@ export const maxBackendResets = 500
 /** What HTTP/2 may buffer in one thread, for visitors and again for backends. Beyond, the largest user is cut off. */
 export const bufferBudgetBytes = (cores: number, memoryBytes: number): number =>
   Math.max(256 * mebibyte, memoryBytes / 4 / cores)
+/** A response of up to this size leaves that budget when it is handed to the socket, which saves a frame. */
+export const maxUncountedBytes = 32 * kibibyte
 /** How often the buffers are added up. */
 export const bufferCheckEveryMs = 250
 

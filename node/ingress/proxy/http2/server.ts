@@ -79,6 +79,9 @@ export function serveHttp2(socket: Socket, connection: Connection, deps: Http2De
     // It was taken back in the packet that brought it.
     if (stream.destroyed || stream.closed) return
     if (limits.areTooLarge(raw)) return stream.respond({ ':status': 431 }, { endStream: true })
+    // Node keeps an unread stream until its whole batch of frames is written, and counts it against the limit of
+    // streams. On a slow line it would reset the requests that the client has rightly sent by then.
+    if (stream.endAfterHeaders) stream.resume()
     // This sends GOAWAY, and open streams go on (section 6.8).
     if (deps.shouldClose()) setImmediate(() => session.close())
     openStreams++

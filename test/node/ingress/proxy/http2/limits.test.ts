@@ -89,6 +89,20 @@ describe('ingress / proxy / http2 / limits', function () {
     })
   }
 
+  it('takes new requests in place of answered ones while a large write is pending', async () => {
+    const { port, exchanges } = await startServer()
+    const session = await visit(port)
+    session.settings({ initialWindowSize: 2 ** 30 })
+    session.setLocalWindowSize(2 ** 30)
+    const bodies = Promise.all(several(200, () => buffer(session.request())))
+    await until('all streams to be in use', () => exchanges.length === 128)
+    for (const exchange of exchanges.splice(0, 100)) exchange.answerWhole(200, 'OK', [], 'small')
+    for (const exchange of exchanges.splice(0)) exchange.answer.end(large.subarray(0, mebibyte))
+    await Promise.race([bodies, until('the other requests', () => exchanges.length === 72)])
+    for (const exchange of exchanges) exchange.answerWhole(200, 'OK', [], 'small')
+    equal((await bodies).filter(({ length }) => length > 0).length, 200)
+  })
+
   it('passes 300 cookies on, in both directions', async () => {
     const backend = http2.createServer((request, response) => {
       response.writeHead(200, { 'set-cookie': request.headers.cookie?.split('; ') }).end()
