@@ -5,6 +5,7 @@ import { type IncomingMessage, type ServerResponse, validateHeaderName, validate
 import { constants, type ServerHttp2Stream } from 'node:http2'
 import type { Socket } from 'node:net'
 import type { Readable, Writable } from 'node:stream'
+import { atEndOfTurn } from '../../platform/turn.ts'
 import { readTarget } from '../model/ingress/paths.ts'
 import { clientOn, type Connection } from './doors/clients.ts'
 import { type ClientFacts, pairsOf, unpadded, valuesOf, without } from './forwarding.ts'
@@ -153,7 +154,8 @@ export class Exchange1 extends Head1 implements Exchange {
   #finish(rest: string): void {
     const { body, answer } = this
     const mayClose = this.#isLast || this.#isVersion0
-    if (!mayClose || !this.hasBody || body.complete) return void answer.end(rest, 'latin1')
+    // The responses of one turn leave together, for the same reason as in `writeInBatch`.
+    if (!mayClose || !this.hasBody || body.complete) return atEndOfTurn(() => answer.end(rest, 'latin1'))
     answer.write(rest, 'latin1')
     const end = (): void => void answer.end()
     const pause = setTimeout(end, lingering.pauseMs)

@@ -12,4 +12,9 @@ export const daemonFlags: readonly string[] = [
 ]
 
 /** The size of the semi-spaces holds for the proxy's worker threads too. */
-export const edgeFlags: readonly string[] = [...commonFlags, '--max-semi-space-size=8', '--no-warnings']
+export const edgeFlags: readonly string[] = [
+  ...commonFlags,
+  '--max-semi-space-size=8',
+  '--initial-old-space-size=64',
+  '--no-warnings',
+]
