@@ -1,5 +1,5 @@
-// What visitors get from a real cluster of one peer by HTTPS, in turns with Debian's nginx before the same Pod, and what
-// that costs in memory. It needs root, and Debian's wrk and nginx.
+// What visitors get from a real cluster of one node by HTTPS, in turns with Debian's nginx and Caddy before the same
+// backends, and what that costs in CPU time and memory. It needs root.
 import { existsSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { required } from '../../protocol/base/assert.ts'
@@ -8,27 +8,27 @@ import { rootless } from '../support/clusters/cluster.ts'
 import { edgePids } from '../support/clusters/edge-processes.ts'
 import { eventually } from '../support/eventually.ts'
 import { Kubectl } from '../support/kubectl.ts'
+import { DistantVisitor } from '../support/network/distant-visitor.ts'
 import { BenchCluster, describeLoad } from './cluster.ts'
 import { answer, benchOptions, count, type Figure, shown } from './figures.ts'
 import { writeCertificate } from './parts/https-rounds.ts'
 import { type Load, type MeasuredProxy, Programs } from './parts/ingress/loads.ts'
 import { machineMemory, memoryMiB } from './parts/ingress/memory.ts'
-import { siteObjects, socketPort, startNginx, whenServed } from './parts/ingress/site.ts'
-import { compared, inTurns, medians, pick } from './turns.ts'
+import { siteObjects, socketPort, startCaddy, startNginx, whenServed } from './parts/ingress/site.ts'
+import { visitRows } from './parts/ingress/visits.ts'
+import { compared } from './turns.ts'
 
-const pages: Load = { path: '/page', flags: [] }
-const rates = [
-  { name: '2 kB pages, 32 kept connections', load: pages, atLeast: 0.55 },
-  { name: 'a new connection for each page', load: { ...pages, flags: ['-H', 'Connection: close'] }, atLeast: 0.8 },
-  { name: 'downloads of 5 MB', load: { path: '/download', flags: [] }, atLeast: 0.65 },
-] as const
+const pages: Load = { path: '/page', flags: ['--h1', '-c32'] }
+const pagesBesideCrowd = 10_000
+const distance = { roundTripMs: 80, lossPercent: 0, megabitsPerSecond: 100 }
+const neededPrograms = ['/usr/bin/h2load', '/usr/sbin/nginx', '/usr/bin/caddy', '/usr/bin/chromium']
 const idleMiB = 220
 const crowdMemoryRatio = 2
-const allStages = ['rates', 'memory', 'crowds']
+const allStages = ['rates', 'memory', 'crowds', 'far', 'cpu', ...Object.keys(visitRows)]
 
 const sizes = {
-  full: { rounds: 5, seconds: 5, settleMs: 60_000, restMs: 120_000, holdMs: 20_000, sockets: 10_000, readers: 1_000 },
-  quick: { rounds: 1, seconds: 3, settleMs: 20_000, restMs: 45_000, holdMs: 2_000, sockets: 1_000, readers: 200 },
+  full: { rounds: 5, settleMs: 60_000, restMs: 120_000, holdMs: 20_000, sockets: 10_000, readers: 1_000 },
+  quick: { rounds: 1, settleMs: 20_000, restMs: 45_000, holdMs: 2_000, sockets: 1_000, readers: 200 },
 } as const
 
 interface Bench {
@@ -37,30 +37,25 @@ interface Bench {
   readonly shoal: MeasuredProxy
   readonly memory: () => ReturnType<typeof machineMemory>
   readonly newNginx: () => Promise<MeasuredProxy>
+  readonly newCaddy: () => Promise<MeasuredProxy>
+  readonly folder: string
+  readonly machinePid: number
 }
 
-async function rateFigures({ size, programs, shoal, newNginx }: Bench): Promise<readonly Figure[]> {
-  const nginx = await newNginx()
-  const figures: Figure[] = []
-  for (const { name, load, atLeast } of rates) {
-    process.stderr.write(`measuring ${name}\n`)
-    const run = (proxy: MeasuredProxy) => () => programs.wrk(proxy, load, size.seconds)
-    const all = await inTurns(1 + size.rounds, { ours: run(shoal), baseline: run(nginx) })
-    // The first round warms up. Its failures count, since threads start in it.
-    const turns = all.slice(1)
-    const failed = all.reduce((sum, { ours }) => sum + ours.failed, 0)
-    const cpu = medians(pick(turns, ({ cpuMicroseconds }) => cpuMicroseconds))
-    figures.push(
-      ...compared(
-        { name, unit: '/s', baseline: 'nginx', limit: { atLeast } },
-        pick(turns, ({ perSecond }) => perSecond),
-      ),
-      shown(`${name}: CPU time of each`, cpu.ours, 'us'),
-      shown(`${name}: CPU time of each: nginx`, cpu.baseline, 'us'),
-      count(`${name}: failed`, failed, '', { atMost: 0 }),
-    )
+/** Measures the rows whose names begin with one of the stages. `rates` stands for all. */
+async function visitFigures(bench: Bench, stages: readonly string[]): Promise<readonly Figure[]> {
+  const isWanted = (name: string): boolean => stages.some((stage) => stage === 'rates' || name.startsWith(stage))
+  const rows = Object.entries(visitRows).filter(([name]) => isWanted(name))
+  if (rows.length === 0) return []
+  const proxies = { Shoal: bench.shoal, nginx: await bench.newNginx(), Caddy: await bench.newCaddy() }
+  const visitor = await DistantVisitor.of(bench.machinePid, distance)
+  try {
+    const figures: Figure[] = []
+    for (const [, row] of rows) figures.push(...(await row({ ...bench, proxies, visitor, rounds: bench.size.rounds })))
+    return figures
+  } finally {
+    visitor.stop()
   }
-  return figures
 }
 
 function restingMemory({ memory }: Bench, when: string): readonly Figure[] {
@@ -71,11 +66,11 @@ function restingMemory({ memory }: Bench, when: string): readonly Figure[] {
   ]
 }
 
-async function ratesWithMemory(bench: Bench): Promise<readonly Figure[]> {
+async function visitsWithMemory(bench: Bench, stages: readonly string[]): Promise<readonly Figure[]> {
   const { settleMs, restMs } = bench.size
   await sleep(settleMs)
   const idle = restingMemory(bench, 'when idle')
-  const figures = await rateFigures(bench)
+  const figures = await visitFigures(bench, [...stages, 'cpu'])
   const loaded = shown('memory (PSS) right after the load', bench.memory().total, 'MiB')
   await sleep(restMs)
   return [...figures, ...idle, loaded, ...restingMemory(bench, `${restMs / 1_000} s after the load`)]
@@ -94,9 +89,9 @@ async function crowdFigures(bench: Bench, role: 'idle' | 'slow', clients: number
     const crowd = await programs.crowd(role, proxy.port, clients)
     await sleep(size.holdMs)
     const eachKiB = ((memoryMiB(proxy.pids(), 'Pss_Anon') - beforeMiB) * 1_024) / clients
-    const others = await programs.wrk(proxy, pages, size.seconds)
+    const pagesPerSecond = pagesBesideCrowd / (await programs.h2load(proxy.port, pages, pagesBesideCrowd))
     if (!crowd.kill()) throw new Error(`one of ${name} at port ${proxy.port} was closed`)
-    return { eachKiB, others }
+    return { eachKiB, pagesPerSecond }
   }
   const baseline = await hold(await bench.newNginx())
   const ours = await hold(shoal)
@@ -108,8 +103,7 @@ async function crowdFigures(bench: Bench, role: 'idle' | 'slow', clients: number
   }
   return [
     ...compared(memory, [{ ours: ours.eachKiB, baseline: baseline.eachKiB }]),
-    count(`${name}: pages served meanwhile`, ours.others.perSecond, '/s', { atLeast: 1 }),
-    count(`${name}: pages that failed meanwhile`, ours.others.failed, '', { atMost: 0 }),
+    count(`${name}: pages served meanwhile`, ours.pagesPerSecond, '/s', { atLeast: 1 }),
   ]
 }
 
@@ -117,7 +111,6 @@ async function crowds(bench: Bench): Promise<readonly Figure[]> {
   const { programs, size } = bench
   // Otherwise the kernel takes whole downloads into its buffers, and no proxy has to hold anything.
   await programs.run('/usr/sbin/sysctl', 'net.ipv4.tcp_rmem=4096 65536 131072', 'net.ipv4.tcp_wmem=4096 65536 131072')
-  await programs.crowd('backend', socketPort)
   // A WebSocket takes two descriptors, and the other visitors need some too.
   const possibleSockets = Math.floor(Number(await programs.run('sh', '-c', 'ulimit -Hn')) / 200) * 100 - 200
   const idle = await crowdFigures(bench, 'idle', Math.min(size.sockets, possibleSockets))
@@ -142,10 +135,13 @@ async function measure(
     await whenServed(programs, shoal.port)
     const pod = await kubectl.ok(['get', 'pod', 'web', '-o', 'jsonpath={.status.podIP}'])
     const memory = () => machineMemory(machinePid, required(pids?.pid, 'the daemon'))
-    const bench = { size, programs, shoal, memory, newNginx: () => startNginx(programs, cluster.home, `${pod}:80`) }
-    const figures: Figure[] = []
-    if (stages.includes('memory')) figures.push(...(await ratesWithMemory(bench)))
-    else if (stages.includes('rates')) figures.push(...(await rateFigures(bench)))
+    const folder = cluster.home
+    const newNginx = () => startNginx(programs, folder, `${pod}:80`)
+    const newCaddy = () => startCaddy(programs, folder, `${pod}:80`)
+    const bench = { size, programs, shoal, memory, newNginx, newCaddy, folder, machinePid }
+    await programs.crowd('backend', socketPort)
+    const visits = stages.includes('memory') ? visitsWithMemory : visitFigures
+    const figures = [...(await visits(bench, stages))]
     if (stages.includes('crowds')) figures.push(...(await crowds(bench)))
     return figures
   } finally {
@@ -157,8 +153,8 @@ async function main(): Promise<number> {
   const options = benchOptions(process.argv.slice(2))
   const stages = options.only?.split(',') ?? allStages
   if (!stages.every((stage) => allStages.includes(stage))) throw new Error(`--only takes ${allStages.join(', ')}`)
-  if (rootless || !existsSync('/usr/bin/wrk') || !existsSync('/usr/sbin/nginx')) {
-    throw new Error('this benchmark needs root, and the Debian packages wrk and nginx')
+  if (rootless || !neededPrograms.every((program) => existsSync(program))) {
+    throw new Error('this benchmark needs root, and the Debian packages nghttp2-client, nginx, caddy and chromium')
   }
   const cluster = await BenchCluster.open(undefined, '--peers', '1')
   try {

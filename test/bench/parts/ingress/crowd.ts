@@ -1,9 +1,11 @@
-// A program that holds many connections for `bench ingress`: `backend PORT` accepts WebSockets, `idle PORT COUNT` opens
-// them, and `slow PORT COUNT` reads downloads slowly. It prints a line when all are open, and fails if one closes.
+// A program that holds many connections for `bench ingress`: `backend PORT` serves the gallery and accepts WebSockets,
+// `idle PORT COUNT` opens them, and `slow PORT COUNT` reads downloads slowly. It prints a line when all are open, and
+// fails if one closes.
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import { connect, createSecureContext } from 'node:tls'
 import { WebSocketServer } from 'ws'
+import { gallery } from '../../../support/ingress/gallery.ts'
 
 const [role, port, count] = process.argv.slice(2)
 const openedAtOnce = 20
@@ -30,7 +32,7 @@ async function open(): Promise<void> {
 }
 
 if (role === 'backend') {
-  const server = createServer().listen(Number(port))
+  const server = createServer({ keepAliveTimeout: 600_000 }, gallery).listen(Number(port))
   new WebSocketServer({ server }).on('connection', (socket) => socket.on('error', () => socket.terminate()))
   await once(server, 'listening')
 } else {

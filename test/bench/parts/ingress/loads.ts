@@ -1,40 +1,31 @@
 // Puts load on a proxy, and reads what that costs its processes.
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { readFileSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
-import { hasEnded } from '../../../../node/platform/process-table.ts'
-import { timeUsed } from '../processor-time.ts'
 
-/** Shoal's or nginx, serving HTTPS for `localhost`. */
+/** Shoal's, nginx or Caddy, serving HTTPS for `localhost`. */
 export interface MeasuredProxy {
   readonly port: number
   readonly pids: () => readonly number[]
 }
 
-/** What wrk asks for. */
+/** What h2load asks for. */
 export interface Load {
   readonly path: string
   readonly flags: readonly string[]
 }
 
-/** One run of wrk. */
-export interface Round {
-  readonly perSecond: number
-  readonly failed: number
-  /** The proxy's CPU time for each request. */
-  readonly cpuMicroseconds: number
+/** The CPU time that the threads of these processes have used. The ticks of `stat` are too coarse for short rounds. */
+export function cpuMicroseconds(pids: readonly number[]): number {
+  const threads = pids.flatMap((pid) => readdirSync(`/proc/${pid}/task`).map((id) => `/proc/${pid}/task/${id}`))
+  const nanoseconds = threads.map((thread) => Number(readFileSync(`${thread}/schedstat`, 'utf8').split(' ')[0]))
+  return nanoseconds.reduce((sum, one) => sum + one, 0) / 1_000
 }
 
-/** Linux reports CPU time in hundredths of a second. */
-const tickMicroseconds = 10_000
-
-const sumOf = (numbers: readonly number[]): number => numbers.reduce((sum, number) => sum + number, 0)
-const readEach = (pids: readonly number[], file: string): readonly string[] =>
-  pids.filter((pid) => !hasEnded(pid)).map((pid) => readFileSync(`/proc/${pid}/${file}`, 'utf8'))
-const ticksOf = (pids: readonly number[]): number =>
-  sumOf(readEach(pids, 'stat').map((stat) => timeUsed(stat).ownTicks))
+/** The key exchange, cipher and windows of a browser. */
+const likeBrowser = ['--groups=X25519', '--tls13-ciphers=TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384', '-w23', '-W24']
 
 /** Runs programs in the network of the proxies. */
 export class Programs {
@@ -70,25 +61,14 @@ export class Programs {
     return child
   }
 
-  /** Runs wrk with 32 connections. */
-  async wrk({ port, pids }: MeasuredProxy, { path, flags }: Load, seconds: number): Promise<Round> {
-    const ticksBefore = ticksOf(pids())
-    const report = await this.run(
-      'wrk',
-      '-t1',
-      '-c32',
-      `-d${seconds}s`,
-      '--timeout=30s',
-      ...flags,
-      `https://localhost:${port}${path}`,
-    )
-    const failures = [...report.matchAll(/(?:connect|read|write|timeout|responses:) (\d+)/g)]
-    return {
-      perSecond: Number(/Requests\/sec: +([\d.]+)/.exec(report)?.[1]),
-      failed: sumOf(failures.map(([, count]) => Number(count))),
-      cpuMicroseconds:
-        ((ticksOf(pids()) - ticksBefore) * tickMicroseconds) / Number(/(\d+) requests in/.exec(report)?.[1]),
-    }
+  /** The seconds that so many requests take. Throws if one fails. */
+  async h2load(port: number, { path, flags }: Load, requests: number): Promise<number> {
+    const url = `https://localhost:${port}${path}`
+    const report = await this.run('h2load', `-n${requests}`, '-N60', ...likeBrowser, ...flags, url)
+    const isWhole = report.includes(` ${requests} succeeded`) && report.includes(` ${requests} 2xx`)
+    if (!isWhole) throw new Error(`requests for ${url} failed: ${report}`)
+    const [, time, unit] = /finished in ([\d.]+)(m?s)/.exec(report) ?? []
+    return Number(time) / (unit === 'ms' ? 1_000 : 1)
   }
 
   stop(): void {
