@@ -99,10 +99,11 @@ export function dial(
   onread?: OnReadOpts,
 ): Socket {
   const socket = begin(backend, tls, protocol, onread).setNoDelay(true).setKeepAlive(true, ingressProbeAfterMs)
-  const timer = setTimeout(
-    () => socket.destroy(new Error('the backend did not accept the connection in time')),
-    timerMs(connectMs ?? times.connectMs),
-  )
+  const giveUp = (): void => {
+    if (!established.has(socket)) socket.destroy(new Error('the backend did not accept the connection in time'))
+  }
+  // Decided a turn later: a thread that was busy for all that time has not yet seen the backend accept.
+  const timer = setTimeout(() => setImmediate(giveUp), timerMs(connectMs ?? times.connectMs))
   socket.once('close', () => clearTimeout(timer))
   whenEstablished(socket, () => {
     clearTimeout(timer)

@@ -25,6 +25,10 @@ export const maxBackendSessions = 256
 export const maxBackendRequests = 1_000_000
 /** And after so many cancellations: nghttp2 closes a connection after 1,000, with the calls of all other visitors. */
 export const maxBackendResets = 500
+/** How often a request is sent to a backend that turns it away unprocessed. Then it counts as refused. */
+export const maxBackendAttempts = 5
+/** How much of a request's body is kept for that. After more, the request fails instead. */
+export const maxReplayBytes = 64 * kibibyte
 
 /** What HTTP/2 may buffer in one thread, for visitors and again for backends. Beyond, the largest user is cut off. */
 export const bufferBudgetBytes = (cores: number, memoryBytes: number): number =>

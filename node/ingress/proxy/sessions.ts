@@ -43,6 +43,8 @@ export class BackendSession {
       this.retire()
     })
     session.on('error', () => socket.destroy())
+    // After GOAWAY, Node would take a reset for the regular end of all streams.
+    socket.prependListener('error', (error) => session.destroy(error))
     socket.once('close', () => {
       for (const ready of this.#waiting.splice(0)) ready(failure)
     })

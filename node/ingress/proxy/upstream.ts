@@ -3,7 +3,7 @@
 import type { Backend } from '../../network/proxy/model.ts'
 import type { Sent } from './exchange.ts'
 import { requestHeaders } from './forwarding.ts'
-import { askByHttp2 } from './http2/client.ts'
+import { Http2Request } from './http2/client.ts'
 import { Pools } from './pools.ts'
 import { Http2Sessions } from './sessions.ts'
 import { type IngressTimes, timerMs } from './times.ts'
@@ -20,7 +20,7 @@ export class Upstreams {
 
   /** Sends the request of an exchange. */
   ask(exchange: Sent, backend: Backend, manner: Manner, asker: Asker): Cancel {
-    const cancel = manner.isHttp2 && exchange.upgrade === undefined ? askByHttp2(this.#sessions, exchange, backend, manner, asker) : this.#ask1(exchange, backend, manner, asker)
+    const cancel = manner.isHttp2 && exchange.upgrade === undefined ? new Http2Request((opened) => this.#sessions.open(backend, opened, manner), exchange, manner, asker).start() : this.#ask1(exchange, backend, manner, asker)
     if (!exchange.hasBody) return cancel
     return () => {
       cancel()

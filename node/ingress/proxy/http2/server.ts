@@ -1,5 +1,6 @@
 // The server of HTTP/2. It makes an exchange of each stream, shares the memory of a connection among its uploads, and
 // ends streams and connections on which nothing moves. Source: RFC 9113.
+import { subscribe } from 'node:diagnostics_channel'
 import { performServerHandshake, type ServerHttp2Session, type ServerHttp2Stream } from 'node:http2'
 import type { Socket } from 'node:net'
 import type { Connection } from '../doors/clients.ts'
@@ -18,6 +19,16 @@ export interface Http2Deps {
   readonly budget: BufferBudget
   readonly times: IngressTimes
 }
+
+/** The streams of this server. The channel below also reports those of other servers in the process. */
+const ownStreams = new Set<unknown>()
+const isOwn = (stream: unknown): stream is ServerHttp2Stream => ownStreams.has(stream)
+
+// Node keeps a closed stream until its body is read and its whole batch of frames is written, and counts it against
+// the limit of streams. It would reset the requests that the client has rightly sent by then.
+subscribe('http2.server.stream.close', (message) => {
+  if (message instanceof Object && 'stream' in message && isOwn(message.stream)) message.stream.destroy()
+})
 
 /**
  * Returns a function to call with each upload. With large windows, the uploads that wait for a busy backend would use
@@ -79,14 +90,13 @@ export function serveHttp2(socket: Socket, connection: Connection, deps: Http2De
     // It was taken back in the packet that brought it.
     if (stream.destroyed || stream.closed) return
     if (limits.areTooLarge(raw)) return stream.respond({ ':status': 431 }, { endStream: true })
-    // Node keeps an unread stream until its whole batch of frames is written, and counts it against the limit of
-    // streams. On a slow line it would reset the requests that the client has rightly sent by then.
-    if (stream.endAfterHeaders) stream.resume()
     // This sends GOAWAY, and open streams go on (section 6.8).
     if (deps.shouldClose()) setImmediate(() => session.close())
     openStreams++
+    ownStreams.add(stream)
     budget.add(stream, socket)
     stream.on('close', () => {
+      ownStreams.delete(stream)
       budget.remove(stream)
       if (--openStreams === 0) deadline.refresh()
     })

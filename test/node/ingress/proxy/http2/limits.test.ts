@@ -94,7 +94,7 @@ describe('ingress / proxy / http2 / limits', function () {
     const session = await visit(port)
     session.settings({ initialWindowSize: 2 ** 30 })
     session.setLocalWindowSize(2 ** 30)
-    const bodies = Promise.all(several(200, () => buffer(session.request())))
+    const bodies = Promise.all(several(200, () => buffer(session.request({ ':method': 'POST' }).end('unread'))))
     await until('all streams to be in use', () => exchanges.length === 128)
     for (const exchange of exchanges.splice(0, 100)) exchange.answerWhole(200, 'OK', [], 'small')
     for (const exchange of exchanges.splice(0)) exchange.answer.end(large.subarray(0, mebibyte))
@@ -177,6 +177,32 @@ describe('ingress / proxy / http2 / limits', function () {
     const session = await visit(await startProxy(backend, { isHttp2: true }))
     const statuses = await Promise.all(several(18, () => statusOf(session.request({ ':method': 'POST' }))))
     deepEqual([new Set(statuses), connections], [new Set([200]), 5])
+  })
+
+  it('sends requests again that a backend has turned away with GOAWAY, with their bodies', async () => {
+    const lastId = 19
+    const backend = http2.createServer((request, response) => {
+      const { id = 0, session } = request.stream
+      if (id === lastId) session?.goaway(http2.constants.NGHTTP2_NO_ERROR, lastId)
+      if (id <= lastId) request.pipe(response)
+    })
+    const session = await visit(await startProxy(backend, { isHttp2: true }))
+    const bodies = Array.from({ length: 30 }, (_, index) => String(index).repeat(10_000))
+    deepEqual(await Promise.all(bodies.map((body) => text(session.request({ ':method': 'POST' }).end(body)))), bodies)
+    deepEqual(new Set(await Promise.all(several(30, () => statusOf(session.request())))), new Set([200]))
+  })
+
+  it('keeps the end of a response for a paused visitor after the backend has closed', async () => {
+    const bytes = limits.smallWindowBytes - 1_000
+    const backend = http2.createServer((_, response) => response.end(large.subarray(0, bytes)))
+    const arrived = Promise.all([once(backend, 'connection'), once(backend, 'stream')])
+    const session = await visit(await startProxy(backend, { isHttp2: true }))
+    session.settings({ initialWindowSize: 16_384 })
+    const download = session.request()
+    const [[socket], [stream]] = await arrived
+    await closing(stream)
+    await closing(socket.end())
+    equal((await buffer(download)).length, bytes)
   })
 
   it('answers for a backend that allows no streams, or never says how many', async () => {
