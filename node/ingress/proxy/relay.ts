@@ -170,7 +170,8 @@ export class Relay {
       const successor = left.length === 0 ? this.#deps.successorOf(exchange, target) : undefined
       this.#try(errand, successor ?? target, successor === undefined ? left : inTurn(successor.backends))
     }
-    errand.cancel = () => exchange.body.unpipe().resume()
+    const discardRest: Cancel = () => void exchange.body.unpipe().resume()
+    errand.cancel = discardRest
     this.#deps.buffers.hold(errand.sent, exchange, ready).catch((error: unknown) => {
       reportIfUnexpected({ loop: 'ingress' }, error)
       this.#end(errand, own(500, "The body of the request cannot be buffered: the node's disk has failed."))
