@@ -243,7 +243,7 @@ export function whyService(service: Service, world: World, proxiedPort?: Service
     ...endpointCauses({ service, ports, slices, isProxied }, world),
   ]
   const endpoints =
-    slices === undefined
+    slices === undefined || hasOtherProxy(service)
       ? 'Nothing is known to be wrong with it.'
       : `It has ${counted(readyEndpoints(slices, ports[0]), 'ready endpoint')}.`
   return {

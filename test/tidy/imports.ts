@@ -17,6 +17,7 @@ const pure: readonly RegExp[] = [
   /^node\/[^/]+\/model\//,
   /^node\/copies\/(api\.ts|fencing\/|placing\/|replacing\/)/,
   /^node\/ingress\/(client|controllers)\//,
+  /^node\/ingress\/definitions\/(?!bootstrap)/,
   /^node\/works\/loop-features\.ts/,
 ]
 
