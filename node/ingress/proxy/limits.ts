@@ -12,6 +12,11 @@ export const smallWindowBytes = 256 * kibibyte
 export const largeWindowBytes = 4 * mebibyte
 /** If a connection has more uploads at a time, all get the small window. */
 export const maxLargeUploads = 6
+/**
+ * Git with libcurl 7.88, as in Debian 12, sometimes sends a block of a push twice if the window is larger than the
+ * protocol's default. It does not name its libcurl, so the versions of that time keep the default.
+ */
+export const oldGit = { userAgent: /^git\/2\.(?:39|40)\./, windowBytes: 65_535 }
 /** What all streams of a connection may have in transit. Data that waits in the proxy does not count. */
 export const connectionWindowBytes = 2 * largeWindowBytes
 /** More new streams in one turn of the event loop close the connection: only resets make room for that many. */

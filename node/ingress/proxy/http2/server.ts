@@ -37,10 +37,17 @@ subscribe('http2.server.stream.close', (message) => {
 function uploadWindows(session: ServerHttp2Session): (upload: ServerHttp2Stream) => void {
   let uploads = 0
   let windowBytes = limits.largeWindowBytes
-  const announce = (initialWindowSize: number): void => {
+  let maxBytes = limits.largeWindowBytes
+  const announce = (wantedBytes: number): void => {
+    const initialWindowSize = Math.min(wantedBytes, maxBytes)
     if (initialWindowSize !== windowBytes && !session.destroyed) session.settings({ initialWindowSize })
     windowBytes = initialWindowSize
   }
+  // Git sends a small request before each large one.
+  session.once('stream', (_, headers) => {
+    if (limits.oldGit.userAgent.test(headers['user-agent'] ?? '')) maxBytes = limits.oldGit.windowBytes
+    announce(windowBytes)
+  })
   return (upload) => {
     if (++uploads > limits.maxLargeUploads) announce(limits.smallWindowBytes)
     upload.on('close', () => {

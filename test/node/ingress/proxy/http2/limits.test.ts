@@ -129,6 +129,18 @@ describe('ingress / proxy / http2 / limits', function () {
     await until('the large window', () => session.remoteSettings.initialWindowSize === limits.largeWindowBytes)
   })
 
+  it("keeps Debian 12's Git at the default window, also after an upload", async () => {
+    const backend = createHttp1Server((request, response) => request.resume().on('end', () => response.end()))
+    const port = await startProxy(backend, { isHttp2: false })
+    const windowOf = async (agent: string) => {
+      const session = await visit(port)
+      for (const method of ['GET', 'POST', 'GET'])
+        await text(session.request({ ':method': method, 'user-agent': agent }).end())
+      return session.remoteSettings.initialWindowSize
+    }
+    deepEqual([await windowOf('git/2.39.5'), await windowOf('git/2.47.3')], [65_535, limits.largeWindowBytes])
+  })
+
   it('closes the connection that holds most when all exceed their budget', async () => {
     const { port, sockets, heldBytes } = await startServer({}, new BufferBudget(12 * mebibyte))
     void upload(await visit(port))
