@@ -44,6 +44,8 @@ export function wantedThreads(loads: readonly Load[], active: number, maxThreads
 /** What the process holds. */
 export interface Footprint {
   readonly residentBytes: number
+  /** Of the main thread. */
+  readonly bufferBytes: number
   readonly connections: number
   readonly threads: number
 }
@@ -54,9 +56,11 @@ const worthwhileConnections = 200
 
 /** Whether to collect garbage now. `settled` is the footprint after the last collection. */
 export function shouldCollect(loads: readonly Load[], settled: Footprint, now: Footprint): boolean {
+  // Paused downloads are quiet too, so their buffers may have outlived the last collection.
+  const fewConnections = settled.bufferBytes > worthwhileBytes ? 0 : worthwhileConnections
   const hasGarbage =
     now.residentBytes > settled.residentBytes + worthwhileBytes ||
-    now.connections < settled.connections - worthwhileConnections ||
+    now.connections < settled.connections - fewConnections ||
     now.threads < settled.threads
   return hasGarbage && holdsFor(resting.seconds, loads, ({ busy }) => busy < resting.load)
 }

@@ -2,6 +2,7 @@
 import { availableParallelism } from 'node:os'
 import { performance } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { getHeapStatistics } from 'node:v8'
 import type { Logger } from '../../../base/logger.ts'
 import { expecting } from '../../../platform/failures.ts'
 import { idleCpuMs } from '../../../platform/kernel/run-queue.ts'
@@ -74,7 +75,8 @@ export class Scaler {
 
   #footprint(): Footprint {
     const { connections, workers } = this.#pool
-    return { residentBytes: readOr(0, () => process.memoryUsage.rss()), connections, threads: workers.length }
+    const residentBytes = readOr(0, () => process.memoryUsage.rss())
+    return { residentBytes, bufferBytes: getHeapStatistics().external_memory, connections, threads: workers.length }
   }
 
   async #collect(): Promise<void> {
@@ -86,8 +88,9 @@ export class Scaler {
       await sleep(trimAfterMs)
       await trimAllocator(this.#logger)
     } finally {
+      const { residentBytes, bufferBytes } = this.#footprint()
       // Load that has begun meanwhile must not become the new normal.
-      this.#settled = { ...before, residentBytes: Math.min(before.residentBytes, this.#footprint().residentBytes) }
+      this.#settled = { ...before, bufferBytes, residentBytes: Math.min(before.residentBytes, residentBytes) }
     }
   }
 }

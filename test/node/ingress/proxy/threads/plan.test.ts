@@ -24,7 +24,7 @@ describe('ingress / proxy / threads / plan', () => {
   })
 
   it('collects only in a lull, and only if there is something to give back', () => {
-    const settled = { residentBytes: 1e8, connections: 1_000, threads: 1 }
+    const settled = { residentBytes: 1e8, bufferBytes: 0, connections: 1_000, threads: 1 }
     const lull = loadsOf(Array.from({ length: 10 }, () => 0.01))
     const changes = [{ residentBytes: 1.1e8 }, { residentBytes: 2e8 }, { connections: 0 }, { threads: 0 }]
     deepEqual(
@@ -32,5 +32,14 @@ describe('ingress / proxy / threads / plan', () => {
       [false, true, true, true],
     )
     equal(shouldCollect([...lull, ...loadsOf([0.5])], settled, { ...settled, residentBytes: 2e8 }), false)
+  })
+
+  it('collects again when a connection closes that may have held large buffers', () => {
+    const lull = loadsOf(Array.from({ length: 10 }, () => 0.01))
+    const collects = (bufferBytes: number, connections: number): boolean => {
+      const settled = { residentBytes: 2e8, bufferBytes, connections: 10, threads: 1 }
+      return shouldCollect(lull, settled, { ...settled, connections })
+    }
+    deepEqual([collects(1e8, 9), collects(1e8, 10), collects(1e6, 9)], [true, false, false])
   })
 })
