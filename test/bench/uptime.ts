@@ -1,6 +1,7 @@
 // shoal bench uptime: what faults cost the visitors of a deployed web service with PostgreSQL, in five layouts of
 // machines. While the machine that serves the site is well, no request may fail and no row may be lost. In a
 // sixth layout, with two public machines, visitors follow DNS to the one that is left.
+import { availableParallelism } from 'node:os'
 import { seededRandom } from '../../protocol/base/random.ts'
 import { missingPackages } from '../runner/machine.ts'
 import { rootless } from '../support/clusters/cluster.ts'
@@ -66,6 +67,13 @@ async function measure(site: Site): Promise<readonly Figure[]> {
   return figures
 }
 
+async function measureSideBySide(group: readonly Layout[]): Promise<readonly Figure[]> {
+  await using cleanUp = new AsyncDisposableStack()
+  const sites: Site[] = []
+  for (const layout of group) sites.push(cleanUp.adopt(await Site.openOnDisks(layout), (site) => site.close()))
+  return (await Promise.all(sites.map(measure))).flat()
+}
+
 const serverFaults: readonly (readonly [string, ServerFault])[] = [
   ['peer-1', 'is killed'],
   ['peer-2', 'is killed'],
@@ -120,12 +128,10 @@ async function main(): Promise<number> {
   if (missing.length > 0 && options.only !== undefined) return 2
   // First and alone: under load, a death takes longer to detect.
   const ofDns = chosen.includes(twoServers) && missing.length === 0 ? await measureTwoServers() : []
-  await using cleanUp = new AsyncDisposableStack()
-  const sites: Site[] = []
-  for (const layout of chosen.filter((one) => one !== twoServers))
-    sites.push(cleanUp.adopt(await Site.openOnDisks(layout), (site) => site.close()))
-  // Side by side, since a cluster waits most of the time.
-  const figures = (await Promise.all(sites.map(measure))).flat()
+  const waiting = chosen.filter((one) => one !== twoServers)
+  const figures: Figure[] = []
+  // With more than one cluster for each core, the clusters starve each other's Pods whenever several of them boot.
+  while (waiting.length > 0) figures.push(...(await measureSideBySide(waiting.splice(0, availableParallelism()))))
   say(describeLoad())
   return answer([...figures, ...ofDns], options, (line) => print(`${line}\n`))
 }
