@@ -32,8 +32,8 @@ const targets = list(object({ ...local, sectionName: section }), 16, {
 const subjectAltName = object(
   { 'type!': choice('Hostname', 'URI'), hostname, uri: text(253, { pattern: '^[^:/?#]+://' }) },
   rules(
-    ["has(self.hostname) == (self.type == 'Hostname')", 'hostname belongs to the type Hostname'],
-    ["has(self.uri) == (self.type == 'URI')", 'uri belongs to the type URI'],
+    ["has(self.hostname) == (self.type == 'Hostname')", 'hostname belongs to the type Hostname, which requires it'],
+    ["has(self.uri) == (self.type == 'URI')", 'uri belongs to the type URI, which requires it'],
   ),
 )
 

@@ -63,11 +63,11 @@ const pathEdit = object(
   rules(
     [
       "has(self.replaceFullPath) == (self.type == 'ReplaceFullPath')",
-      'replaceFullPath belongs to the type ReplaceFullPath',
+      'replaceFullPath belongs to the type ReplaceFullPath, which requires it',
     ],
     [
       "has(self.replacePrefixMatch) == (self.type == 'ReplacePrefixMatch')",
-      'replacePrefixMatch belongs to the type ReplacePrefixMatch',
+      'replacePrefixMatch belongs to the type ReplacePrefixMatch, which requires it',
     ],
   ),
 )
@@ -132,7 +132,7 @@ function filtersOf(kinds: Fields, ...further: readonly (readonly [rule: string, 
         (field) =>
           [
             `has(self.${field}) == (self.type == '${typeOfFilter(field)}')`,
-            `${field} belongs to the type ${typeOfFilter(field)}`,
+            `${field} belongs to the type ${typeOfFilter(field)}, which requires it`,
           ] as const,
       ),
     ),
