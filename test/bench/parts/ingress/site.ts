@@ -70,13 +70,13 @@ spec:
  * Only distant uploads are buffered, because nginx otherwise gives them a window of 64 KiB.
  */
 const nginxConfiguration = (port: number, backend: string): string => `
-daemon off; worker_processes auto; pid nginx-${port}.pid; error_log stderr crit;
+daemon off; user root; worker_processes auto; pid nginx-${port}.pid; error_log stderr crit;
 events { worker_connections 24000; }
 http {
   access_log off; keepalive_requests 1000000000; proxy_max_temp_file_size 0; proxy_read_timeout 1h; send_timeout 5m;
   upstream pod { server ${backend}; keepalive 64; }
   upstream site { server 127.0.0.1:${socketPort}; keepalive 64; }
-  client_max_body_size 0;
+  client_max_body_size 0; client_body_temp_path bodies;
   map $http_upgrade $upgrading { "" ""; default upgrade; }
   server {
     listen ${port} ssl http2 reuseport;
