@@ -109,7 +109,7 @@ step_receive() {
 cloud_init_runs() { [ -e /run/cloud-init/status.json ] && [ ! -e /run/cloud-init/result.json ]; }
 wait_for_cloud_init() {
   cloud_init_runs || return 0
-  echo "shoal: waiting for cloud-init to finish, for up to 300 s"
+  echo "$shoal_progress_tag: waiting for cloud-init to finish, for up to 300 s"
   deadline=$(($(date +%s) + 300))
   while cloud_init_runs && [ "$(date +%s)" -lt "$deadline" ]; do sleep 1; done
 }
