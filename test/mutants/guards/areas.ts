@@ -272,7 +272,7 @@ export const areas: readonly Area[] = [
   },
   {
     name: 'restic',
-    sources: ['node/copies/restic/restic.ts init backup folderName restore forget prune check run isOfThisMachine'],
+    sources: ['node/copies/restic/restic.ts init save folderName restore forget prune check run isOfThisMachine'],
     tests: ['test/node/copies/restic/restic.test.ts'],
   },
 ]

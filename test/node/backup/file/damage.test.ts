@@ -63,6 +63,10 @@ describe('backup / file / damage', () => {
     )
   })
 
+  it('reads the newest format', async () => {
+    deepEqual((await read([headOf({}, String(formatVersion)), marked(frame)])).head, about)
+  })
+
   it('adds no fields to a file without host folders', async () => {
     deepEqual(Object.keys(await read(fileOf(entry, end))), ['head', 'entries', 'keys', 'volumes'])
   })

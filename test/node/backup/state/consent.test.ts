@@ -3,7 +3,7 @@ import { Readable } from 'node:stream'
 import { zstdCompressSync } from 'node:zlib'
 import { deepEqual, equal, match, rejects } from 'node:assert/strict'
 import { skippableMagic } from '../../../../node/backup/file/writer.ts'
-import type { RestoreWish } from '../../../../node/backup/state/restore-wish.ts'
+import type { RestoreWish, Review } from '../../../../node/backup/state/restore-wish.ts'
 import { restoreBackup } from '../../../../node/backup/state/restoring.ts'
 import { keySecretName } from '../../../../node/copies/model/names.ts'
 import { putJson } from '../../../../node/peer/records.ts'
@@ -29,7 +29,7 @@ describe('backup / state / consent', () => {
   let authority: string
   let written: string[]
 
-  async function restore(lines: readonly object[], wish: Partial<RestoreWish> = {}) {
+  async function restore(lines: readonly object[], wish: Partial<RestoreWish> = {}, review?: Review) {
     const objects = lines.filter((line) => 'key' in line).length
     const head = `shoal-backup 2\n${JSON.stringify({ cluster: 'old', revision: 1, objects, made: '', newest: '' })}\n`
     const frame = zstdCompressSync([...lines, { end: { objects } }].map((line) => `${JSON.stringify(line)}\n`).join(''))
@@ -48,6 +48,7 @@ describe('backup / state / consent', () => {
       clock: systemClock(),
       name: 'a',
       listSnapshots: async () => [],
+      review,
     }
     const before = agreed.store.revision()
     written = []
@@ -77,6 +78,13 @@ describe('backup / state / consent', () => {
     await agreed.commit({ conditions: [], writes: present.map(({ key, object }) => putJson(key, object)) })
   })
   afterEach(() => site.remove())
+
+  it('writes nothing if the review refuses the selection', async () => {
+    const review = { selected: () => Promise.reject(new Error('refused')), beforeWriting: async () => {} }
+    const before = agreed.store.revision()
+    await rejects(restore([entryOf('configmaps/default/new')], {}, review), /refused/)
+    equal(agreed.store.revision(), before)
+  })
 
   it('changes nothing in a trial, or while it has to ask', async () => {
     const lines = [

@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { unpack, type Unpacking, type VolumeFolders } from '../../../../node/copies/filling/unpacking.ts'
 import type { Copy } from '../../../../node/copies/model/copies.ts'
+import { nestedEntry } from '../../../../node/objects/volumes/replacement.ts'
 import { makeSnapshot, testKey } from '../../../support/copies/fixtures.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 import { changesIn } from '../../../../node/copies/filling/changes.ts'
@@ -63,6 +64,11 @@ describe('copies / filling / unpacking', () => {
   it('leaves nothing of the earlier folder or of an earlier attempt', async () => {
     await fill()
     deepEqual([namesIn('.'), namesIn('volume')], [['other', 'volume'], ['new']])
+  })
+
+  it('puts a nested copy, which may be a single file, into a folder of its own', async () => {
+    await fill({ isNested: true, restore: (file) => writeFileSync(file, '') })
+    deepEqual([namesIn('.'), namesIn('volume')], [['other', 'volume'], [nestedEntry]])
   })
 
   it('applies only the changes to a folder that holds an earlier copy', async () => {

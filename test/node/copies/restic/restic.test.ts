@@ -47,6 +47,19 @@ describe('copies / restic / restic', () => {
     await rejects(running('').backup(instant, id), /did not report a snapshot/)
   })
 
+  it('accepts an incomplete snapshot only if the caller learns which files it lacks', async () => {
+    const summary = `echo '{"message_type":"summary","snapshot_id":"${id}"}'`
+    const named = `${summary}; echo '{"message_type":"error","item":"/v/file"}' >&2`
+    const folder = join(home, 'v')
+    const unread: string[] = []
+    const options = { parent: undefined, onUnread: (file: string) => void unread.push(file) }
+    deepEqual(await running(`${named}; exit 3`).save(folder, options), { id, bytes: 0 })
+    deepEqual(unread, ['v/file'])
+    await rejects(running(`${named}; exit 3`).save(folder, { parent: undefined }), resticFailed.is)
+    await rejects(running(`${summary}; exit 3`).save(folder, options), resticFailed.is)
+    await rejects(running(`${named}; exit 1`).save(folder, options), resticFailed.is)
+  })
+
   it('calls a copy damaged only if the cause is not on this machine', async () => {
     await rejects(running('exit 1').check(0), copyDamaged.is)
     match(lastArguments(), /--read-data-subset=1\//)
