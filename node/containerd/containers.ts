@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs'
 import { readdir, readFile, readlink, rm } from 'node:fs/promises'
 import { basename, join } from 'node:path'
-import { ifMissing } from '../platform/failures.ts'
+import { expecting, ifMissing } from '../platform/failures.ts'
 import { parseIfIntact } from '../platform/files/damaged.ts'
 import { mountPoints } from '../platform/files/mount-points.ts'
 import { commandLine, killProcess } from '../platform/process-table.ts'
@@ -48,7 +48,9 @@ export async function hasLiveContainers(folders: ContainerdFolders): Promise<boo
 async function killShims(bundles: readonly string[]): Promise<void> {
   for (const pid of (await readdir('/proc')).map(Number).filter(Number.isInteger)) {
     if (!basename(commandLine(pid)[0] ?? '').startsWith('containerd-shim')) continue
-    if (bundles.includes(await readlink(`/proc/${pid}/cwd`).catch(ifMissing('')))) killProcess(pid)
+    // Without root, the shims of other users cannot be inspected, and are not ours.
+    const directory = await readlink(`/proc/${pid}/cwd`).catch(expecting(['ENOENT', 'EACCES'], ''))
+    if (bundles.includes(directory)) killProcess(pid)
   }
 }
 
