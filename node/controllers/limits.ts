@@ -74,6 +74,8 @@ export const daemonReturnMs = 60_000
 
 /** How often such a machine is asked whether it still runs. */
 export const outageLookMs = 1_000
+/** How often a node that keeps its Pods for lack of a ready node is checked again. */
+export const readyNodeLookMs = 30_000
 
 /** What waits for a higher feature level looks this often: no event announces it. */
 export const featureLevelPollMs = 5_000

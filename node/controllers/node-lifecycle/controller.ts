@@ -13,15 +13,16 @@ import { leases as leaseType, nodes as nodeType, persistentVolumeClaims as claim
 import type { Node, NodeCondition, Pod, Taint } from '../../objects/generated/core-v1.ts'
 import { fencedPodsAnnotation, fenceMore, fenceText } from '../../objects/pods/fence.ts'
 import { isPodTerminal } from '../../objects/pods/lifecycle.ts'
+import { isNodeReady } from '../../objects/pods/shutdown.ts'
 import { isTied } from '../../objects/pods/tie.ts'
 import { isUniquePod } from '../../objects/unique-pods.ts'
 import { lastingClaimKeysOf } from '../../objects/volumes/claims.ts'
 import { type Controller, type ControllerDeps, type KeySink, settled } from '../controller.ts'
-import { heartbeatLimitMs, outageLookMs, takeoverPollMs } from '../limits.ts'
+import { heartbeatLimitMs, outageLookMs, readyNodeLookMs, takeoverPollMs } from '../limits.ts'
 import { deleteObject, patchStatus } from '../writing.ts'
 import { EvictionRate, stillReadyMs } from './eviction-rate.ts'
 import { Outages } from './outages.ts'
-import { brakeUntilMs, evictionOf, healthOf, mayForget, memberOf, type NodeHealth, planTaints, reachable, taintsAgainst, taintsAgainstTied, toldConditions, unknownConditions } from './plan.ts'
+import { brakeUntilMs, evictionOf, healthOf, mayForget, memberOf, type NodeHealth, planTaints, taintsAgainst, taintsAgainstTied, taintsOfLiveNode, toldConditions, unknownConditions } from './plan.ts'
 import { Retainer } from './retainer.ts'
 import { type Absence, deletingTaints } from './retention.ts'
 import { TaintTimes } from './taint-times.ts'
@@ -204,11 +205,12 @@ class NodeLifecycleController implements Controller {
     // Endpoints first: a Pod that cannot answer must leave every Service before anything else is done about it.
     if (health === 'gone') await Promise.all(others.map((pod) => this.#tell(pod, { isGone: true, leaves: !isHeld && this.#isDue(pod, node, absence) })))
     if (isHeld) return brakeMs - bootMs
-    // A peer that is back keeps what the brake has left on it, though its kubelet has not reported yet.
-    const taints = health === 'gone' ? node.spec?.taints : reachable(node)
+    const hasReadyNode = this.#nodes.cache.list().some(isNodeReady)
+    const taints = health === 'gone' ? node.spec?.taints : taintsOfLiveNode(node, hasReadyNode)
     const leaving = health === 'gone' ? others : all
     const waits = await Promise.all([...leaving.map((pod) => this.#leave(pod, this.#deletingTaints(pod, node, taints, absence), health)), ...(health === 'gone' ? [this.#replace(unique, node)] : [])])
     if (absence !== undefined) waits.push(...await this.#retainer.retain(node, others, absence))
+    if (health === 'alive' && !hasReadyNode) waits.push(readyNodeLookMs)
     const due = waits.filter((one) => one !== undefined)
     return due.length === 0 ? undefined : Math.min(...due)
   }

@@ -58,6 +58,14 @@ const taintByPressure: { readonly [type: string]: string } = {
 /** The taints of a node that can be reached: until its kubelet has said that it is well, it carries one that says otherwise. */
 export const reachable = (node: Node): readonly Taint[] => (node.spec?.taints ?? []).filter(({ key }) => key !== taintUnreachable)
 
+/**
+ * The taints that may evict from a node that is alive. One that is back keeps what the brake has left on it, though its kubelet has not
+ * reported yet. While no node is ready, Pods that may still be serving stay, since no replacement could start.
+ */
+export function taintsOfLiveNode(node: Node, hasReadyNode: boolean): readonly Taint[] {
+  return reachable(node).filter(({ key }) => hasReadyNode || key !== taintNotReady)
+}
+
 const ownKeys = new Set([taintUnreachable, taintNotReady, taintUnschedulable, ...Object.values(taintByPressure)])
 
 /** The taints that the node should have, or undefined when it has them. Taints of others are kept as they are. */

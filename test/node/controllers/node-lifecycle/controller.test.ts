@@ -68,6 +68,22 @@ describe('controllers / node lifecycle / controller', () => {
     equal(staying(), 0)
   })
 
+  it('a node that is not ready keeps its Pods until another node is ready', async () => {
+    const staying = (): number => plane.pods().filter((pod) => pod.spec?.nodeName === 'n1' && pod.metadata.deletionTimestamp === undefined).length
+    const report = (name: string, status: string): void => {
+      plane.api.change(`/api/v1/nodes/${name}`, (node: Node): Node => ({ ...node, status: { ...node.status, conditions: [{ type: 'Ready', status }] } }))
+    }
+    report('n2', 'False')
+    report('n1', 'False')
+    await wait(100)
+    await wait(400_000)
+    equal(staying(), 2)
+    report('n2', 'True')
+    await wait(100)
+    await wait(60_000)
+    equal(staying(), 0)
+  })
+
   it('waits for the end of the lease, and never asks about what may move at once', async () => {
     const before = db()?.metadata.uid
     equal(db()?.spec?.nodeName, 'n1')
