@@ -30,7 +30,9 @@ const mayRepeat = ({ method, content }: Question): boolean => content === undefi
 /** All connections are read into this: each is done with its bytes before the next is read. */
 const readBuffer = Buffer.allocUnsafeSlow(131_072)
 /** Large reads are cheaper, but each slow client holds one. So they become small once many answers wait for their clients. */
-const smallReadBuffer = readBuffer.subarray(0, 32_768)
+const smallReadBuffer = readBuffer.subarray(0, 16_384)
+/** A backend is not read while its client has so much to take. Streams would accept 64 KiB, of which TLS keeps a copy. */
+const maxUnwrittenBytes = 16_384
 const manyHeldAnswers = 64
 let heldAnswers = 0
 const nextReadBuffer = (): Buffer => (heldAnswers < manyHeldAnswers ? readBuffer : smallReadBuffer)
@@ -137,6 +139,7 @@ class Errand implements ResponseSink {
   #whole: ((trailers: Fields) => void) | undefined
   /** The client has not taken what it was given, so it is not the backend that is waited for. */
   #isHeld = false
+  #unwrittenBytes = 0
   /** The backend awaits more of the request's body. */
   #isSending = false
   #stopSending: (() => void) | undefined
@@ -197,13 +200,15 @@ class Errand implements ResponseSink {
     const socket = this.#line?.socket
     const answer = this.#answer
     if (socket === undefined || answer === undefined) return
-    if (answer.write(Buffer.from(part)) || this.#isHeld) return
+    const { length } = part
+    // A slice of Node's shared pool would keep the whole pool alive for a slow client.
+    const copy = Buffer.allocUnsafeSlow(length)
+    part.copy(copy)
+    this.#unwrittenBytes += length
+    answer.write(copy, () => this.#written(length))
+    if (this.#unwrittenBytes < maxUnwrittenBytes) return
     this.#hold(true)
     socket.pause()
-    answer.once('drain', () => {
-      this.#hold(false)
-      this.#line?.socket.resume().setTimeout(this.#silenceMs())
-    })
   }
 
   timedOut(): void {
@@ -221,6 +226,13 @@ class Errand implements ResponseSink {
     // Its other end had closed it meanwhile, and read nothing of this request. A new connection is not kept: this happens once.
     this.#leave()
     this.send(this.#pool.open())
+  }
+
+  #written(bytes: number): void {
+    this.#unwrittenBytes -= bytes
+    if (this.#unwrittenBytes > 0 || !this.#isHeld) return
+    this.#hold(false)
+    this.#line?.socket.resume().setTimeout(this.#silenceMs())
   }
 
   #sent(isWhole: boolean): void {
