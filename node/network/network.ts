@@ -307,16 +307,19 @@ export class Network implements Startable {
   }
 
   async #stopServices(): Promise<void> {
+    // A start that is still under way may make new ones while these stop. Those must remain for the next call.
+    const healthPorts = this.#healthPorts
+    const clients = this.#clients
+    this.#healthPorts = undefined
+    this.#clients = undefined
     await stopEach([
       ...this.#endings.splice(0),
       () => this.#entrances?.stop(this.#stopped && this.#deps.isTrustedMember?.() === true),
-      () => this.#healthPorts?.stop(),
-      () => this.#clients?.stop(),
+      () => healthPorts?.stop(),
+      () => clients?.stop(),
       () => this.#proxy?.stop(),
     ], this.#deps.logger)
     this.#entrances = undefined
-    this.#healthPorts = undefined
-    this.#clients = undefined
     this.#proxy = undefined
     this.#zone = undefined
   }

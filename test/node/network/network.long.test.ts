@@ -15,6 +15,8 @@ import { nodes } from '${root}/node/client/resource-types.ts'
 import { openEdge } from '${root}/node/edge/node-edge.ts'
 import { ingressPorts } from '${root}/node/ingress/port-claims.ts'
 import { Network } from '${root}/node/network/network.ts'
+import { PolicyEnforcer } from '${root}/node/network/policy/enforcer.ts'
+import { Proxy } from '${root}/node/network/proxy/proxy.ts'
 import { systemClock } from '${root}/node/platform/clock.ts'
 import { createMetrics } from '${root}/node/telemetry/metrics.ts'
 import { FakeApi } from '${root}/test/support/api/fake-api.ts'
@@ -30,9 +32,24 @@ const network = new Network(
   { ...deps, openEdge: () => openEdge(deps, settings), edgePorts: ingressPorts },
   { nodeName: 'm1', address: '192.0.2.1', cniDirectory: directory + '/cni', ipamDirectory: directory + '/ipam', clusterCidr: '10.244.0.0/16', dnsAddress: '10.96.0.10', domain: 'cluster.local', entrances: true },
 )
+const halfStarted = Promise.withResolvers()
+if (delay === 'overlapping') {
+  const halfStopped = Promise.withResolvers()
+  PolicyEnforcer.prototype.start = () => {
+    halfStarted.resolve()
+    return halfStopped.promise
+  }
+  const { stop } = Proxy.prototype
+  Proxy.prototype.stop = async function () {
+    await stop.call(this)
+    halfStopped.resolve()
+    await new Promise(setImmediate)
+  }
+}
 informers.start()
 await network.start()
-await new Promise((resolve) => setTimeout(resolve, Number(delay)))
+if (delay !== 'overlapping') setTimeout(halfStarted.resolve, Number(delay))
+await halfStarted.promise
 setTimeout(() => process.exit(1), 8_000).unref()
 await network.stop()
 await informers.stop()
@@ -40,7 +57,7 @@ process.stdout.write(network.ready() ? 'stopped whole' : 'stopped')
 `
 
 /** What the machine said, and how it ended: from its stop on, it has a few seconds to do so by itself. */
-function stoppedAfter(delayMs: number): string {
+function stoppedAfter(delayMs: number | 'overlapping'): string {
   const user = process.getuid?.() === 0 ? [] : ['--user', '--map-root-user']
   const directory = mkdtempSync(join(tmpdir(), 'shoal-network-'))
   const shell =
@@ -73,6 +90,10 @@ function stoppedAfter(delayMs: number): string {
 
 describe('network / network', function () {
   this.timeout(300_000)
+  it('ends if its start continues in the middle of the stop', () => {
+    deepEqual(stoppedAfter('overlapping'), 'stopped and ended')
+  })
+
   it('ends whenever it is stopped', () => {
     const delaysMs = [0, 40, 80, 120, 160, 200, 240, 300]
     deepEqual(
