@@ -1,7 +1,7 @@
 // Sends one message or ping to one receiver, by HTTP or SMTP. A failure is described without the URL's path, the
 // credentials or the server's own words, which may repeat them.
 import { once } from 'node:events'
-import { STATUS_CODES } from 'node:http'
+import { type IncomingMessage, STATUS_CODES } from 'node:http'
 import { connect } from 'node:net'
 import { unescape } from 'node:querystring'
 import { fieldOf } from '../base/control.ts'
@@ -16,6 +16,22 @@ import { safeLine } from './model/redaction.ts'
 
 /** RFC 8314, 3.3 and RFC 6409, 3.1. */
 const submissionPorts = { implicitTls: 465, startTls: 587 } as const
+
+/** Healthchecks.io answers with status 200 and one of these texts when it ignores a ping. */
+const ignoredPings: ReadonlyMap<string, string> = new Map([
+  ['OK (not found)', 'the service has no check with this URL'],
+  ['OK (rate limited)', 'the service ignored the ping because it gets too many'],
+])
+
+/** Empty if the ping was counted. It reads only as far as the body can still be one of those texts. */
+async function whyIgnored(answer: IncomingMessage): Promise<string> {
+  let body = ''
+  for await (const chunk of answer) {
+    body += String(chunk)
+    if (!ignoredPings.keys().some((text) => text.startsWith(body))) break
+  }
+  return ignoredPings.get(body.trim()) ?? ''
+}
 
 async function sendHttp(receiver: ReceiverSettings, message: Message, signal: AbortSignal): Promise<string> {
   const { url, body } = postFor(receiver.type, new URL(receiver.url), message)
@@ -32,8 +48,9 @@ async function sendHttp(receiver: ReceiverSettings, message: Message, signal: Ab
   const request = receiver.type === 'ping' ? { headers } : post
   const target = new URL(url.origin + url.pathname + url.search)
   const answer = await askOutside(target, { ...request, ca: receiver.ca, signal })
-  answer.destroy()
   const { statusCode = 0 } = answer
+  if (statusCode === 200 && receiver.type === 'ping') return whyIgnored(answer)
+  answer.destroy()
   return statusCode >= 200 && statusCode < 300 ? '' : `HTTP ${statusCode} ${STATUS_CODES[statusCode] ?? ''}`.trim()
 }
 

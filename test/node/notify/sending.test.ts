@@ -16,7 +16,11 @@ describe('notify / sending', function () {
   const server = createServer((request, response) => {
     void text(request).then((body) => {
       last = { request, body }
-      if (request.url !== '/hangs') response.writeHead(request.url === '/moved' ? 307 : 204, { location: '/' }).end()
+      const says = new URLSearchParams(request.url?.slice(1)).get('says')
+      if (says === 'endless') response.write(says)
+      else if (says !== null) response.end(says)
+      else if (request.url !== '/hangs')
+        response.writeHead(request.url === '/moved' ? 307 : 204, { location: '/' }).end()
     })
   })
   before(async () => {
@@ -52,6 +56,14 @@ describe('notify / sending', function () {
   it('pings with an empty GET', async () => {
     await sendTo({ type: 'ping' })
     deepEqual([last.request.method, last.body], ['GET', ''])
+  })
+
+  it('fails a ping that Healthchecks has ignored with status 200', async () => {
+    const ping = (says: string): Promise<string> =>
+      sendTo({ type: 'ping', url: `http://${host}/?says=${encodeURI(says)}` })
+    match(await ping('OK (not found)'), /no check with this URL/)
+    match(await ping('OK (rate limited)'), /too many/)
+    for (const says of ['OK', '', '{"ok":true}', 'endless']) equal(await ping(says), '')
   })
 
   it('follows no redirect, and names no secret in a failure', async () => {
