@@ -2,9 +2,11 @@
 // one to the other; everything else starts from there. main.ts runs it.
 import { fileURLToPath } from 'node:url'
 import { processEnvironment } from './config/read.ts'
+import { allowDistantServers } from './platform/outside/connect-attempts.ts'
 import { keepThreadPoolAwake } from './platform/thread-pool.ts'
 
 keepThreadPoolAwake()
+allowDistantServers()
 const environment = processEnvironment()
 
 // Whoever reads our output may stop reading: `shoal status | head` is no failure.

@@ -2,6 +2,7 @@
 // of this one: a daemon that was killed must be back before it counts as dead.
 import { keepInterfaces } from '../../platform/kernel/interfaces.ts'
 import { limitGarbage } from '../../platform/memory/garbage-limit.ts'
+import { allowDistantServers } from '../../platform/outside/connect-attempts.ts'
 import { comeFirst } from '../../platform/priority.ts'
 import { startLogWriter } from '../../store/log/writer-thread.ts'
 
@@ -11,4 +12,5 @@ comeFirst()
 keepInterfaces()
 const logWriter = startLogWriter()
 limitGarbage()
+allowDistantServers()
 void import('./run-peer.ts').then(({ runPeer }) => runPeer(logWriter))

@@ -4,11 +4,14 @@ import { parentPort, workerData } from 'node:worker_threads'
 import { required } from '../../../../protocol/base/assert.ts'
 import { onException } from '../../../base/exceptions.ts'
 import { collectGarbage } from '../../../platform/memory/release.ts'
+import { allowDistantServers } from '../../../platform/outside/connect-attempts.ts'
 import type { Limiter } from '../annotated/counting.ts'
 import { type PasswordChecker, questionOf } from '../annotated/passwords.ts'
 import { IngressServer } from '../server.ts'
 import { TrafficRecorder } from '../traffic/recorder.ts'
 import type { Verdict, WorkerOrder, WorkerReport, WorkerSettings } from './messages.ts'
+
+allowDistantServers()
 
 const { ports, directory, ticketSecret, connections }: WorkerSettings = workerData
 const main = required(parentPort, 'the main thread')
