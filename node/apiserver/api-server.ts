@@ -124,6 +124,8 @@ export class ApiServer implements Startable {
   readonly storage: Storage
   readonly tokens: Tokens
   readonly credentials: CredentialRecords
+  /** People's kubeconfigs and certificates that are valid now. */
+  readonly validCredentials: () => Promise<readonly JsonObject[]>
   readonly usage: KubeletUsage
   readonly #options: ApiServerOptions
   readonly #inProcess: InProcessDeps
@@ -148,6 +150,10 @@ export class ApiServer implements Startable {
     const auditing = this.#auditing = new Auditing({ ...common, place: deps.audit, uid: () => deps.ids.uid() })
     const { peerCredentials } = deps
     this.credentials = authenticator.records
+    this.validCredentials = async () => {
+      const { listCredentials } = await import('./team/revocation.ts')
+      return Object.values(listCredentials({ rest, authenticator, peerCredentials })).flat()
+    }
     const team = {
       authenticator, auditing,
       noteUse: lastUseRecorder({ ...common, authenticator, peerCredentials }),

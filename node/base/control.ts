@@ -6,6 +6,7 @@ import type { NatKind, PathKind } from '../../protocol/paths/types.ts'
 import type { ClusterNetwork } from './cluster-network.ts'
 import type { NodeExposure } from './findings/exposure.ts'
 import type { FindingLine, ReportedFinding } from './findings/finding.ts'
+import type { Advice } from './findings/protection.ts'
 import type { TrialRestore, VolumesStatus } from './volume-status.ts'
 
 /** One peer as `shoal status` shows it. */
@@ -237,6 +238,8 @@ export interface DoctorReport {
   readonly programs?: readonly { readonly machine: string; readonly versions: { readonly [name: string]: string } }[]
   /** Single points of failure. Absent from guests, witnesses and daemons of earlier versions. */
   readonly availability?: AvailabilityReport | undefined
+  /** What is unprotected. Absent from guests, witnesses and daemons of 0.2.0 and earlier. */
+  readonly advice?: readonly Advice[] | undefined
 }
 
 /** One field that a change has changed; `hidden` for what is in a Secret. */

@@ -12,6 +12,8 @@ export interface TrialRestore {
   readonly failure?: TrialFailure | undefined
   /** The next trial is due at once. */
   readonly isRequested?: boolean | undefined
+  /** The namespaces whose data was read by the last trial that passed. Shoal 0.2.0 did not record them. */
+  readonly projects?: readonly string[] | undefined
   readonly starts?: readonly TrialStart[] | undefined
 }
 

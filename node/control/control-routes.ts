@@ -22,6 +22,8 @@ import type { Journal } from '../store/journal/journal.ts'
 import type { StateStore } from '../store/types.ts'
 import { withAvailability } from './availability.ts'
 import type { SurveyFolder } from '../copies/api.ts'
+import { reported, warning } from '../base/findings/finding.ts'
+import type { Protection } from '../base/findings/protection.ts'
 import { backupRoutes } from './backup-routes.ts'
 import type { ClusterAccess } from './cluster-access.ts'
 import { type ControlRoutes } from './control-server.ts'
@@ -82,9 +84,20 @@ export interface MemberParts {
   /** What is wrong between Pods. */
   readonly examineNetwork?: ExamineNetwork
   readonly checker?: PodNetworkChecker
+  readonly protection?: () => Promise<Protection>
   readonly awaitsEdge?: () => boolean
   /** Drains this peer and takes it out of the cluster, unless others did; the daemon forgets who it was, and ends soon after. */
   readonly leave: () => Promise<void>
+}
+
+/** A failure is a finding, so that the rest of the report is not lost. */
+async function withAdvice(report: DoctorReport, { protection }: MemberParts): Promise<DoctorReport> {
+  try {
+    return { ...report, advice: (await protection?.())?.advice }
+  } catch (error) {
+    const failure = warning('check-failed', `cannot check what is unprotected: ${messageOf(error)}`)
+    return { ...report, findings: [...report.findings, reported([], failure)] }
+  }
 }
 
 /** Routes of a member. */
@@ -100,7 +113,8 @@ export function memberRoutes(parts: MemberParts): ControlRoutes {
   const complete = async (report: DoctorReport): Promise<DoctorReport> => {
     const { accessFindings } = await import('./access-findings.ts')
     const withAccess = { ...report, findings: [...report.findings, ...accessFindings(store, clock.wallMs())] }
-    return withAvailability(await withVolumes(withPrograms(withAccess, access.nodes(), storedVolumes(store)), parts), parts)
+    const advised = await withAdvice(withAccess, parts)
+    return withAvailability(await withVolumes(withPrograms(advised, access.nodes(), storedVolumes(store)), parts), parts)
   }
   return {
     ...handling({

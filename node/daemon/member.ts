@@ -11,7 +11,8 @@ import { SharedObjects } from '../client/shared-objects.ts'
 import { horizontalPodAutoscalers, nodes, services } from '../client/resource-types.ts'
 import { handling } from '../control/handlers.ts'
 import { authenticatedGroup, mastersGroup, nodesGroup } from '../identity/users.ts'
-import { monitorOf } from '../notify/of-peer.ts'
+import { type Protection, protectionPath } from '../base/findings/protection.ts'
+import { monitorOf, type PeerMonitor } from '../notify/of-peer.ts'
 import { DataDirectory } from '../peer/data-directory.ts'
 import type { Peer } from '../peer/peer.ts'
 import { formerHolders } from '../peer/holders/places.ts'
@@ -86,6 +87,11 @@ export async function runMember(deps: MemberDeps, options: Settings, address: st
   let history: AutoscalerHistory | undefined
   const uploads = await run(uploadsOnDemand())
   let routes: ControlRoutes = {}
+  let deliveries: PeerMonitor['deliveries'] | undefined
+  const protection = async (): Promise<Protection> => {
+    const { readProtection } = await import('../notify/protection.ts')
+    return readProtection(shown, { nowMs: clock.wallMs(), deliveries: deliveries?.() ?? [], credentials: await api.validCredentials() })
+  }
   const api = createApiServer(
     {
       features: apiFeatures,
@@ -106,7 +112,10 @@ export async function runMember(deps: MemberDeps, options: Settings, address: st
         formerPeers: () => formerHolders(store),
         endpoint: (other) => access.apiEndpoint(other, options.apiPort),
       },
-      views: { '/shoal/peers': () => Promise.resolve(views.read()), '/shoal/autoscalers': () => Promise.resolve(history?.read() ?? {}) },
+      views: {
+        '/shoal/peers': () => Promise.resolve(views.read()), '/shoal/autoscalers': () => Promise.resolve(history?.read() ?? {}),
+        [protectionPath]: async () => JSON.parse(JSON.stringify(await protection())),
+      },
     },
     {
       addresses: ['0.0.0.0'], port: options.apiPort, serving: apiServingOf(peer), serverAddress: `${location.host()}:${options.apiPort}`, ranges: location.network,
@@ -142,6 +151,7 @@ export async function runMember(deps: MemberDeps, options: Settings, address: st
   const checker = await run(new PodNetworkChecker({ clock, peer, network, nodes: () => access.nodes() }))
   const { dataDirectory } = options
   const monitor = await run(monitorOf({ store: shown, objects, peer, clock, logger: logger.child('daemon'), dataDirectory, location, network }))
+  deliveries = () => monitor.deliveries()
   peer.follow({
     asked: async (from, frame) => tellStatus(status, frame) ?? await checker.answer(from, frame) ?? await monitor.answer(from, frame) ?? farewells(from, frame),
     renewed: (identity) => {
@@ -183,6 +193,7 @@ export async function runMember(deps: MemberDeps, options: Settings, address: st
       images: uploads.contents,
       survey: async (node, question) => (await copying.station()).holders.survey(node, question),
       checker,
+      protection,
       awaitsEdge: () => network.awaitsEdge(),
     }),
     ...overlayRoutes({ store, commit: manage.commit, location, nodes: () => access.nodes() }),

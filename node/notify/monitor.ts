@@ -63,6 +63,11 @@ export class Monitor {
     return this.#replica.history
   }
 
+  /** How the deliveries to each receiver stand, without asking other peers. */
+  deliveries(): History['deliveries'] {
+    return this.#replica.history.deliveries
+  }
+
   /** Sends a test message to a receiver. Resolves with the failure, or an empty text. */
   async test(name: string): Promise<string> {
     const receiver = this.#deps.receivers().find((one) => one.name === name)

@@ -34,7 +34,7 @@ export interface PeerParts extends SurveyDeps {
 }
 
 /** A monitor as the daemon sees it. */
-export interface PeerMonitor extends Startable {
+export interface PeerMonitor extends Startable, Pick<Monitor, 'deliveries'> {
   readonly routes: ControlRoutes
   /** Answers another machine's question; undefined if it is about something else, or not from a full peer. */
   answer(from: PeerId, frame: Uint8Array): Promise<Uint8Array | undefined>
@@ -112,6 +112,7 @@ export function monitorOf(parts: PeerParts): PeerMonitor {
   return {
     start: () => monitor.start(),
     stop: () => Promise.resolve(monitor.stop()),
+    deliveries: () => monitor.deliveries(),
     answer: async (from, frame) => {
       const question = jsonIn(frame)
       const asker = question['what'] === topic ? fullPeers(peer).find((record) => record.peer === from) : undefined

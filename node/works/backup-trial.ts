@@ -31,6 +31,7 @@ const trySnapshot: TrySnapshot = async (...asked) =>
 async function run(
   { state, peer, clock }: TrialParts,
   record: ScheduleRecord,
+  projects: Set<string>,
   signal: AbortSignal,
 ): Promise<TrialOutcome> {
   const fields = scheduleFields(state) ?? {}
@@ -44,6 +45,7 @@ async function run(
     sample: { turn: record.trial?.passes ?? 0, maxBytes: trialBytes },
     signal,
     trySnapshot,
+    projects,
     rest: () => pace.rest(),
   })
 }
@@ -91,7 +93,8 @@ export async function tryNewestBackup(parts: TrialParts, signal: AbortSignal): P
   const stopping = AbortSignal.any([signal, ended.signal])
   const projects = projectsIn(scheduleFields(state)?.[trialStartField])
   const started = new Map(projects.map((name) => [name, record.trial?.starts?.find(({ project }) => project === name)]))
-  const running = run(parts, record, stopping)
+  const restored = new Set<string>()
+  const running = run(parts, record, restored, stopping)
     .then(async (read) => ('reason' in read ? read : ((await startProjects(parts, started, stopping)) ?? read)))
     .catch((error: unknown) => ({
       reason: messageOf(error),
@@ -104,7 +107,8 @@ export async function tryNewestBackup(parts: TrialParts, signal: AbortSignal): P
   const latest = readScheduleRecord(state)
   if (signal.aborted || latest === undefined) return undefined
   const starts = [...started.values()].filter((start) => start !== undefined)
-  const trial = { ...afterTrial(latest.trial, outcome, clock.wallMs()), starts }
+  const passed = 'reason' in outcome ? latest.trial?.projects : [...restored]
+  const trial = { ...afterTrial(latest.trial, outcome, clock.wallMs()), starts, projects: passed }
   const conditions = [sameSchedule, unchanged(state, scheduleRecordKey)]
   await peer.agreed.commit(
     { conditions, writes: [putJson(scheduleRecordKey, { ...latest, trial })] },

@@ -11,6 +11,7 @@ import type { Backup } from '../file/types.ts'
 import { SealedBlobs } from '../images/blobs.ts'
 import type { Place } from '../places/types.ts'
 import { passwordOf } from '../restic/passwords.ts'
+import { isNodeTie } from '../volumes/sources.ts'
 import { isForData } from './restoring-data.ts'
 
 /** Restores the snapshot of one volume on trial. Resolves with whether it read all of it. */
@@ -31,6 +32,8 @@ export interface TrialOrder {
   readonly trySnapshot: TrySnapshot
   /** Awaited between frames, so that the daemon keeps serving. */
   readonly rest: () => Promise<void>
+  /** Receives the namespaces whose data the trial reads. */
+  readonly projects?: Set<string>
 }
 
 /** A piece of a backup. `read` resolves with whether it read all of it. */
@@ -58,6 +61,7 @@ const secretsOpen = ({ entries }: Backup, { dataKeys }: TrialOrder): boolean =>
 function* volumePieces(backup: Backup, order: TrialOrder): Generator<Piece> {
   for (const { claim, copy } of backup.volumes) {
     if (copy === undefined) continue
+    if (!isNodeTie({ claim })) order.projects?.add(claim.slice(0, claim.indexOf('/')))
     yield {
       title: `the volume ${claim}`,
       read: () => order.trySnapshot({ ...copy, password: passwordOf(copy.repository, backup) }, order),

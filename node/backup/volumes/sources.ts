@@ -15,7 +15,7 @@ export interface Source {
 }
 
 /** Whether it is the empty claim that ties a project to the node of its host folders. */
-export const isNodeTie = ({ claim }: Subject): boolean => claim.endsWith(`/${machineClaim}`)
+export const isNodeTie = ({ claim }: Pick<Subject, 'claim'>): boolean => claim.endsWith(`/${machineClaim}`)
 
 /** The claim as a source for the holder `to`, unless it is left out. */
 export function claimSource(subject: Subject, patterns: readonly string[], to: string): readonly Source[] {

@@ -161,6 +161,12 @@ export const findingCodes = {
     'backup-lacks-folders': 'The backup schedule neither includes nor excludes some host folders.',
     'backup-trial-failed': 'The trial restore of a backup failed.',
   },
+  Advice: {
+    'no-backup': 'A volume or host folder is in no backup schedule, and in no backup of the last seven days.',
+    'no-receiver': 'No receiver is notified of problems.',
+    'receiver-failing': 'The last delivery to a receiver failed, or its settings are invalid.',
+    'credential-expiring': 'A kubeconfig or client certificate expires within 14 days.',
+  },
   'Single points of failure': {
     'risk-entry-point': 'Visitors would lose an entry point of the host.',
     'risk-quorum': 'The quorum would be lost.',

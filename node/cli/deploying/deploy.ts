@@ -4,6 +4,7 @@
 import { persistentVolumeClaims } from '../../client/resource-types.ts'
 import { findingText } from '../../deploy/compose/errors.ts'
 import { convert } from '../../deploy/convert/convert.ts'
+import { podSpecOf } from '../../deploy/convert/live.ts'
 import { selectServices, withDependencies, withFollowed } from '../../deploy/convert/selection.ts'
 import { importsIn } from '../../deploy/convert/storage/imports.ts'
 import type { Conversion, ConvertOptions, ProjectObject } from '../../deploy/convert/types.ts'
@@ -20,10 +21,12 @@ import { checkWriters } from '../../deploy/rollout/single-writer.ts'
 import { isStopped } from '../../deploy/rollout/stopping.ts'
 import { readUnfinished } from '../../deploy/rollout/unfinished.ts'
 import type { ProjectSource } from '../../objects/pods/project-record.ts'
+import { dataPathsOf } from '../../objects/volumes/data-paths.ts'
 import { keepCompiledCode } from '../../platform/linked/kept-code.ts'
 import { ensureAccount } from '../acme/account.ts'
 import { badArgument } from '../errors.ts'
 import type { CliContext } from '../verb.ts'
+import { adviceText, fetchAdvice } from '../why/advice.ts'
 import { addressesOf, notesOf } from './addresses.ts'
 import { comeBackWarnings, isOlderCluster, lacksDockerDefaults } from './checks.ts'
 import { concernsOf, mayGoOn } from './concerns.ts'
@@ -119,6 +122,12 @@ async function printDiff({ context }: Run, connection: Connection, conversion: C
   return 0
 }
 
+/** Only workloads count, since a deployment that has failed leaves its claims behind. */
+function keepsData(object: ProjectObject): boolean {
+  const spec = podSpecOf(object)
+  return dataPathsOf(spec).length > 0 || (spec?.volumes ?? []).some((volume) => volume.persistentVolumeClaim)
+}
+
 async function rollOutAndReport(
   { context, services, remarks, deploying }: Run,
   connection: Connection,
@@ -138,6 +147,8 @@ async function rollOutAndReport(
   for (const note of [...volumeNotes(namespace, deployed), ...lostAnnotations(removed), ...notesOf(entrances)])
     context.err(note)
   for (const address of addressesOf(entrances)) context.out(address)
+  const isFirstWithData = conversion.objects.some(keepsData) && !live.some(keepsData)
+  if (isFirstWithData) for (const one of await fetchAdvice(context, client, namespace)) context.err(adviceText(one))
   keepCompiledCode()
   if (deployed.unwell.length > 0) throw servicesUnwell.make({ services: deployed.unwell })
   return 0

@@ -11,6 +11,7 @@ import { askDaemon } from '../target.ts'
 import { table } from '../table.ts'
 import { defineVerb, jsonFlag } from '../verb.ts'
 import { volumeLines } from '../volume-words.ts'
+import { adviceLines } from '../why/advice.ts'
 import { availabilityLines } from '../why/availability-lines.ts'
 
 /** Dialling machines that are off takes its time. */
@@ -58,6 +59,7 @@ function show(report: DoctorReport, isVerbose: boolean): readonly string[] {
     ...showPrograms(report),
     ...(volumes === undefined ? [] : ['', ...volumeLines(volumes, false)]),
     ...(availability === undefined ? [] : ['', ...availabilityLines(availability, isVerbose)]),
+    ...adviceLines(report.advice),
   ]
 }
 
@@ -75,8 +77,8 @@ export const doctorVerb = defineVerb({
       return 0
     }
     const report = await examine()
-    const { findings, podNetwork, views, unasked, paths, volumes, availability, programs, exposure } = report
-    if (flags.json === true) context.out(JSON.stringify({ findings, podNetwork, views, unasked, paths, volumes, availability, programs, exposure }, null, 2))
+    const { findings, podNetwork, views, unasked, paths, volumes, availability, programs, exposure, advice } = report
+    if (flags.json === true) context.out(JSON.stringify({ findings, podNetwork, views, unasked, paths, volumes, availability, programs, exposure, advice }, null, 2))
     else for (const line of show(report, flags.verbose === true)) context.out(line)
     return findings.some(({ level }) => level === 'broken') ? 1 : 0
   },

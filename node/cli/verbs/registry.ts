@@ -43,6 +43,7 @@ import { acmeVerbs } from './web/acme.ts'
 import { accessLogVerb } from './web/access-log.ts'
 import { dnsVerbs } from './web/dns.ts'
 import { ingressVerb } from './web/ingress.ts'
+import { dismissVerb } from '../why/dismiss.ts'
 import { whyVerb } from './why.ts'
 
 /** In the order of `shoal --help`. */
@@ -70,7 +71,7 @@ export const verbGroups: readonly VerbGroup[] = [
   {
     title: 'Status and troubleshooting',
     parents: { notify: 'get notified of problems by mail, chat or webhook' },
-    verbs: [statusVerb, whyVerb, doctorVerb, dashboardVerb, diffVerb, undoVerb, ...notifyVerbs],
+    verbs: [statusVerb, whyVerb, doctorVerb, dismissVerb, dashboardVerb, diffVerb, undoVerb, ...notifyVerbs],
   },
   {
     title: 'Data',

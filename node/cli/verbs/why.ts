@@ -9,10 +9,13 @@ import { withClient } from '../kube-client.ts'
 import { pastTime } from '../past-time.ts'
 import { clusterFlags, type TargetFlags } from '../remote/flags.ts'
 import { type CliContext, defineVerb, jsonFlag } from '../verb.ts'
+import { adviceLines, fetchAdvice } from '../why/advice.ts'
 import type { IsStale } from '../why/lines.ts'
 
 /** What is to be printed, once there is a client. */
 interface Question {
+  /** The answer ends with the cluster's advice. */
+  readonly hasAdvice?: boolean
   readonly lines: (client: Client, isStale: IsStale) => Promise<readonly string[]>
   readonly json: (
     client: Client,
@@ -72,6 +75,7 @@ async function aboutAll(namespace: string | undefined): Promise<Question> {
     import('../why/reading.ts'),
   ])
   return {
+    hasAdvice: true,
     lines: async (client, isStale) => troubleLines(client, await scopeOf(client, namespace), isStale),
     json: async (client) => {
       const answers = await troublesIn(client, await scopeOf(client, namespace))
@@ -110,7 +114,7 @@ async function aboutPast(since: string, target: string | undefined, namespace: s
 }
 
 /** Prints the answer, and before it that there is no quorum, if so. */
-async function answer(context: CliContext, flags: TargetFlags, question: Question, namespace = ''): Promise<void> {
+async function answer(context: CliContext, flags: TargetFlags, question: Question, namespace?: string): Promise<void> {
   const { Freshness } = await import('../why/freshness.ts')
   const { noQuorumDetails, noQuorumLine } = await import('../why/quorum-lines.ts')
   const freshness = new Freshness()
@@ -122,21 +126,29 @@ async function answer(context: CliContext, flags: TargetFlags, question: Questio
         // Also before an error: an object that an old copy lacks may exist.
         if (freshness.ageMs !== undefined) context.out(noQuorumLine(freshness.ageMs))
       })
-    const details = isStale() ? [...(await noQuorumDetails(client, namespace)), ''] : []
+    const details = isStale() ? [...(await noQuorumDetails(client, namespace ?? '')), ''] : []
     for (const line of [...details, ...lines]) context.out(line)
+    const advice = question.hasAdvice ? await fetchAdvice(context, client, namespace) : []
+    for (const line of adviceLines(advice)) context.out(line)
   }
   await withClient(context, flags, print, { onHeaders: (headers) => freshness.observe(headers) })
 }
 
 /** The same as one JSON document. */
-async function answerAsJson(context: CliContext, flags: TargetFlags, question: Question): Promise<void> {
+async function answerAsJson(
+  context: CliContext,
+  flags: TargetFlags,
+  question: Question,
+  namespace?: string,
+): Promise<void> {
   const { Freshness } = await import('../why/freshness.ts')
   const { noQuorumFinding } = await import('../why/quorum-lines.ts')
   const freshness = new Freshness()
   const print = async (client: Client): Promise<void> => {
     const { findings = [], problems } = await freshness.afterElection(() => question.json(client))
     const ofQuorum = freshness.ageMs === undefined ? [] : [noQuorumFinding(freshness.ageMs)]
-    context.out(JSON.stringify({ findings: [...ofQuorum, ...findings], problems }, null, 2))
+    const advice = question.hasAdvice ? await fetchAdvice(context, client, namespace) : undefined
+    context.out(JSON.stringify({ findings: [...ofQuorum, ...findings], problems, advice }, null, 2))
   }
   await withClient(context, flags, print, { onHeaders: (headers) => freshness.observe(headers) })
 }
@@ -163,7 +175,7 @@ export const whyVerb = defineVerb({
     const namespace = flags.namespace
     const since = flags.since
     const asked = since !== undefined ? aboutPast(since, target, namespace) : aboutPresent(target, namespace)
-    if (flags.json === true) await answerAsJson(context, flags, await asked)
+    if (flags.json === true) await answerAsJson(context, flags, await asked, namespace)
     else await answer(context, flags, await asked, namespace)
     return 0
   },

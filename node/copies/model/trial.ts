@@ -37,8 +37,10 @@ export function trialIn(value: Json | undefined): TrialRestore | undefined {
     at: stringIn(one, 'at'),
     without: stringsIn(one, 'without'),
   }))
+  const projects = stringsIn(value, 'projects')
   return {
     ...(starts.length === 0 ? {} : { starts }),
+    ...(projects.length === 0 ? {} : { projects }),
     passes: numberIn(value, 'passes') ?? 0,
     passedAt,
     isSample: isTrue(value, 'isSample'),

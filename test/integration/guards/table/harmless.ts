@@ -26,6 +26,7 @@ export const harmlessCommands: { readonly [reason: string]: readonly string[] } 
     'runtime-config',
   ],
   'writes a setting as an ordinary object, which RBAC guards and `shoal undo` reverts': [
+    'dismiss',
     'notify add',
     'notify silence',
     'acme setup',
