@@ -108,9 +108,9 @@ while :; do
   say "the warden ended with status $?"
   sleep 1
 done &
-# Every Pod starts from this image; it comes with ours.
-until ctr -n k8s.io images list -q > /run/images 2> /dev/null; do sleep 0.1; done
-grep -q '/pause:' /run/images || ctr -n k8s.io images import /opt/shoal/pause.tar > /dev/null
+# Every Pod starts from this image; it comes with ours, and replaces that of an earlier version.
+until ctr -n k8s.io images list -q > /dev/null 2>&1; do sleep 0.1; done
+ctr -n k8s.io images import /opt/shoal/pause.tar > /dev/null
 
 # Another address is another machine to everybody who looks from outside: the daemon starts anew with it, and its Pods run on.
 watch_interfaces() {

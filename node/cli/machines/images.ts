@@ -57,11 +57,14 @@ const staticBusybox = (root: string): void => {
   busyboxLinks(root)
 }
 
-/** The image every sandbox starts from: it only waits. */
+/** A shell reaps any child while it waits for a command; `sleep` reaps none. Only process 1 inherits orphans. */
+const reapOrphans = 'while [ $$ = 1 ]; do /bin/sleep 2147483647; done; exec /bin/sleep 2147483647'
+
+/** The image every sandbox starts from: it waits, and reaps the orphans of a Pod that shares its process namespace. */
 export const pauseRecipe: ImageRecipe = {
   name: 'registry.k8s.io/pause:3.6',
   packages: ['busybox-static'],
-  entrypoint: ['/bin/sleep', '2147483647'],
+  entrypoint: ['/bin/sh', '-c', reapOrphans],
   command: [],
   stopSignal: 'SIGTERM',
   environment: [],

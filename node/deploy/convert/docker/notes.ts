@@ -27,7 +27,6 @@ function processNotes({ service, isJob }: Planned): readonly Note[] {
       !isAlwaysRestarted && service.at('restart'),
       'the container restarts whenever it exits, as with `restart: always`',
     ],
-    [service.init && service.at('init'), "orphaned processes remain as zombies on nodes with Shoal's own pause image"],
     [service.healthcheck !== undefined && service.at('healthcheck'), 'an unhealthy container receives no connections'],
   ]
 }

@@ -40,7 +40,7 @@ describe('cli / machines / images', () => {
     const manifest = JSON.parse(tar('-xOf', archive, 'manifest.json')) as readonly { readonly Config: string; readonly RepoTags: readonly string[]; readonly Layers: readonly string[] }[]
     deepEqual(manifest.map((image) => [image.RepoTags, image.Layers]), [[['registry.k8s.io/pause:3.6'], ['layer.tar']]])
     const config = JSON.parse(tar('-xOf', archive, manifest[0]?.Config ?? ''))
-    deepEqual(config.config.Entrypoint, ['/bin/sleep', '2147483647'])
+    deepEqual(config.config.Entrypoint, pauseRecipe.entrypoint)
     execFileSync('tar', ['-xf', archive, '-C', folder, 'layer.tar'])
     deepEqual(config.rootfs.diff_ids, [`sha256:${createHash('sha256').update(readFileSync(join(folder, 'layer.tar'))).digest('hex')}`])
     const names = tar('-tf', join(folder, 'layer.tar')).split('\n')
