@@ -3,7 +3,9 @@
 import { posix } from 'node:path'
 import {
   dockerDefaultsAnnotation,
+  isDeviceVolume,
   privateFilesOwnerAnnotation,
+  readyAfterAnnotation,
   stopSignalAnnotation,
 } from '../../objects/docker/annotations.ts'
 import type { Container, PodSpec, PodTemplateSpec, Volume, VolumeMount } from '../../objects/generated/core-v1.ts'
@@ -34,6 +36,7 @@ const resourceNames = words('cpu memory ephemeral-storage')
 const annotationNames = [
   dockerDefaultsAnnotation,
   privateFilesOwnerAnnotation,
+  readyAfterAnnotation,
   stopSignalAnnotation,
   optionalInitAnnotation,
   'kubectl.kubernetes.io/default-container',
@@ -104,7 +107,7 @@ function cloneContainer(container: Container, volumes: readonly Volume[], folder
   }
 }
 
-/** The template with claims for its host folders, without host ports, and with the lowest priority. */
+/** The template with claims for its host folders, without host ports and devices, and with the lowest priority. */
 export function cloneTemplate(
   { metadata, spec = { containers: [] } }: PodTemplateSpec,
   all: readonly FolderClaim[],
@@ -112,7 +115,10 @@ export function cloneTemplate(
   const { volumes = [] } = spec
   const pinned = spec.nodeName ?? pinnedMachine(spec)
   const folders = all.filter(({ node }) => node === (pinned ?? node))
-  const clone = (container: Container): Container => cloneContainer(container, volumes, folders)
+  const clone = (container: Container): Container => {
+    const volumeMounts = container.volumeMounts?.filter(({ name }) => !isDeviceVolume({ metadata }, name))
+    return cloneContainer({ ...container, volumeMounts }, volumes, folders)
+  }
   const containers = { containers: spec.containers.map(clone), initContainers: spec.initContainers?.map(clone) }
   const mounted = new Set(mountsOf(containers).map(({ name }) => name))
   const claims = folders

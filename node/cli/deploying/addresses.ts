@@ -7,6 +7,8 @@ import type { Audience } from './audience.ts'
 /** A host that the project serves. */
 export interface Site {
   readonly host: string
+  /** The first path of its service, unless that serves `/`. */
+  readonly path?: string | undefined
   /** Whether this deployment has added it. */
   readonly isNew: boolean
   readonly certificate: Certificate
@@ -80,19 +82,17 @@ function portAudiences(ports: readonly OpenedPort[]): readonly string[] {
   })
 }
 
-function hostAudience({ host, audience, lanAddress, isNew }: Site): readonly string[] {
+function hostAudience({ host, path = '', audience, lanAddress, isNew }: Site): readonly string[] {
   const dns = isNew && lanAddress !== undefined ? [`In the LAN, ${host} must resolve to ${lanAddress}.`] : []
-  return [...audienceNote(`${host} is`, audience), ...dns]
+  return [...audienceNote(`${host}${path} is`, audience), ...dns]
 }
 
 /** What the user has to know or to do before the addresses work. */
 export function notesOf({ sites, hasAccount, peers, ports }: Entrances): readonly string[] {
   // Where a certificate was tried, that has shown where the name leads.
   const untried = sites.filter(({ isNew, certificate }) => isNew && certificate.state === 'none')
-  const names = untried
-    .filter((site) => site.dns === undefined && site.lanAddress === undefined)
-    .map(({ host }) => host)
-    .join(' and ')
+  const unmanaged = untried.filter((site) => site.dns === undefined && site.lanAddress === undefined)
+  const names = [...new Set(unmanaged.map(({ host }) => host))].join(' and ')
   const dns =
     names === '' || peers.length === 0 ? [] : [`In DNS, ${names} must lead to the cluster: ${peers.join(', ')}`]
   const https =
@@ -104,7 +104,7 @@ export function notesOf({ sites, hasAccount, peers, ports }: Entrances): readonl
   )
   const unserved = sites.flatMap((site) => (site.refusals ?? []).map((text) => `warning: ${site.host}: ${text}`))
   const audiences = [...portAudiences(ports), ...sites.flatMap(hostAudience)]
-  return [
+  const notes = [
     ...audiences,
     ...refusals,
     ...unserved,
@@ -113,10 +113,12 @@ export function notesOf({ sites, hasAccount, peers, ports }: Entrances): readonl
     ...dns,
     ...https,
   ]
+  // Services can share a host.
+  return [...new Set(notes)]
 }
 
-const urlOf = ({ host, certificate: { state } }: Site): string =>
-  `${state === 'valid' || state === 'passthrough' ? 'https' : 'http'}://${host}`
+const urlOf = ({ host, path = '', certificate: { state } }: Site): string =>
+  `${state === 'valid' || state === 'passthrough' ? 'https' : 'http'}://${host}${path}`
 
 /** The ports, and then the URLs. */
 export function addressesOf({ sites, ports }: Entrances): readonly string[] {

@@ -14,7 +14,7 @@ import { findBuilders, namesRemoteDocker } from '../../deploy/images/builder.ts'
 import { checkAnnotations, lostAnnotations } from '../../deploy/rollout/annotations.ts'
 import { deploy, type Deployed, type DeployOptions, previewDeployment } from '../../deploy/rollout/deploy.ts'
 import { servicesUnwell } from '../../deploy/rollout/errors.ts'
-import { hostsOf, isWorkload, keyOf, serviceOf } from '../../deploy/rollout/kinds.ts'
+import { hostsOf, isWorkload, keyOf, pathsOf, serviceOf } from '../../deploy/rollout/kinds.ts'
 import { checkHosts, readOtherWriters, writersIn } from '../../deploy/rollout/other-projects.ts'
 import { readOwn } from '../../deploy/rollout/ownership.ts'
 import { checkWriters } from '../../deploy/rollout/single-writer.ts'
@@ -93,7 +93,8 @@ async function optionsAfter(
   // External volumes are not among the project's objects.
   const { items } = await client.resource(persistentVolumeClaims).list({ namespace })
   const claims = new Set(items.map(({ metadata }) => metadata.name ?? ''))
-  const served = new Map(live.flatMap((object) => hostsOf(object).map((host) => [host, serviceOf(object)])))
+  const fronts = live.filter((object) => pathsOf(object).includes('/'))
+  const served = new Map(fronts.flatMap((object) => hostsOf(object).map((host) => [host, serviceOf(object)])))
   const last = flags.host === undefined ? hostFlagsIn(live) : undefined
   if (last === undefined) return { ...converting, claims, served }
   const kept = { hosts: last.hosts, port: converting.port ?? last.port }

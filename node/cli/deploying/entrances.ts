@@ -4,7 +4,7 @@ import { ifNotFound, ifOutOfReach } from '../../client/errors.ts'
 import { nodes, pods, services } from '../../client/resource-types.ts'
 import { objectName } from '../../deploy/convert/names.ts'
 import { type Conversion, type ProjectObject, type PublishedPort, serviceLabel } from '../../deploy/convert/types.ts'
-import { hostsOf } from '../../deploy/rollout/kinds.ts'
+import { hostsOf, ingressFor, pathsOf, serviceOf } from '../../deploy/rollout/kinds.ts'
 import { pause } from '../../deploy/rollout/session.ts'
 import { accountName, acmeLabel, acmeNamespace } from '../../acme/model/account.ts'
 import { whyLeftAlone } from '../../acme/model/wanted.ts'
@@ -42,7 +42,7 @@ function dnsOf(host: string, ingress: Item, world: World): Site['dns'] {
 }
 
 /** The certificates are judged as `shoal why` judges them. */
-function sitesIn(world: World, { namespace, hosts }: Conversion, before: readonly ProjectObject[]): Sites {
+function sitesIn(world: World, { namespace, hosts, objects }: Conversion, before: readonly ProjectObject[]): Sites {
   const hasAccount = world
     .marked(kinds.configMaps, acmeNamespace, acmeLabel)
     ?.some(({ metadata }) => metadata.name === accountName)
@@ -54,9 +54,11 @@ function sitesIn(world: World, { namespace, hosts }: Conversion, before: readonl
     // For a moment the peer that orders has not seen the Ingress.
     const isAboutToBeOrdered =
       found.state === 'none' && hasAccount === true && whyLeftAlone(ingress.metadata) === undefined
+    const paths = pathsOf(objects.find(({ kind, metadata }) => kind === 'Ingress' && metadata.name === name))
     return [
       {
         host,
+        path: paths.includes('/') ? undefined : paths[0],
         dns: dnsOf(host, ingress, world),
         refusals: takenPortCauses(ingress, world).map(({ cause }) => cause),
         isNew: !known.includes(host),
@@ -80,7 +82,8 @@ async function awaitSites(
     const ordering = found.sites.filter(({ certificate }) => certificate.state === 'ordering')
     const isSettled = ordering.length === 0 && found.sites.every(({ dns }) => dns !== 'pending')
     if (isSettled || signal.aborted || clock.bootMs() >= untilMs) return found
-    if (isFirst && ordering.length > 0) say(`getting a certificate for ${ordering.map(({ host }) => host).join(', ')}`)
+    const names = [...new Set(ordering.map(({ host }) => host))]
+    if (isFirst && names.length > 0) say(`getting a certificate for ${names.join(', ')}`)
     await pause({ clock, checkpoint: () => Promise.resolve() }, clock.bootMs() - askedMs)
   }
 }
@@ -118,11 +121,10 @@ async function readPlacement(
   }
 }
 
-function withAudience(site: Site, { hosts, objects }: Conversion, placementOf: PlacementOf): Site {
-  const served = hosts.find(({ host }) => host === site.host)
-  const ingress = objects.find(({ kind, metadata }) => kind === 'Ingress' && metadata.name === served?.ingress)
-  if (served === undefined || ingress === undefined) return site
-  const placement = placementOf(served.service)
+function withAudience(site: Site, { objects }: Conversion, placementOf: PlacementOf): Site {
+  const ingress = ingressFor(objects, site.host, site.path ?? '/')
+  if (ingress === undefined) return site
+  const placement = placementOf(serviceOf(ingress))
   const lanAddress = allowsSite(ingress.metadata) ? lanAddressOf(placement.running[0]) : undefined
   return { ...site, lanAddress, audience: hostAudienceOf(ingress.metadata, placement) }
 }

@@ -5,7 +5,8 @@ import { identityOf } from './spellings.ts'
 import type { Tree } from './tree.ts'
 
 /** Below a service: values that are replaced as a whole, also by nothing. */
-const replaced = /^(command|entrypoint|healthcheck\.test|(environment|labels|build\.args)\..*|x-shoal\.(host|allow))$/s
+const replaced =
+  /^(command|entrypoint|healthcheck\.test|(environment|labels|build\.args)\..*|x-shoal\.(host|path|allow))$/s
 
 /** The items, of which the last of each identity stands at the place of the first. */
 export function uniqueItems(list: string, items: readonly Tree[]): readonly Tree[] {

@@ -126,6 +126,13 @@ function volume(item: Scalar): Tree {
   })
 }
 
+function device(item: Scalar): Tree {
+  const [source, ...rest] = item.text.split(':')
+  const [target, permissions, extra] = /^[rwm]+$/.test(rest[0] ?? '') ? [source, ...rest] : rest
+  if (extra !== undefined) throw mistake(item, `"${item.text}" is not a device: write SOURCE[:TARGET][:PERMISSIONS]`)
+  return mappingOf(item, { source, target, permissions })
+}
+
 /** A mapping of names to one address or several, as a list of `name=address`. */
 function extraHosts(tree: Tree): Tree {
   if (tree.kind !== 'mapping') return tree
@@ -155,6 +162,7 @@ export const writeOutService: Speller = within({
   configs: grants,
   depends_on: keyed((item) => [item.text, mappingOf(item, { condition: 'service_started', required: 'true' })]),
   deploy: within({ labels: assignments }),
+  devices: listOf(device),
   dns: listOf(),
   dns_search: listOf(),
   env_file: listOf(under('path')),
@@ -180,6 +188,8 @@ export function identityOf(list: string, item: Tree): string | undefined {
       return [field('host_ip', '0.0.0.0'), field('published'), field('target'), field('protocol', 'tcp')].join(' ')
     case 'volumes':
       return field('target').replace(/(?<=.)\/$/, '')
+    case 'devices':
+      return field('target', field('source'))
     case 'secrets':
       return field('target', `/run/secrets/${field('source')}`)
     case 'configs':

@@ -115,6 +115,8 @@ export interface Mount extends Written {
   readonly readOnly: boolean
   /** Whether a bound path is one of the cluster's machines, and not of the project. */
   readonly isOfMachine: boolean
+  /** Whether it is an item of `devices`. */
+  readonly isDevice?: boolean
   /** A bound path as the project names it wherever it lies: `./data`, `../data` or `~/data`. */
   readonly sourceName: string
   readonly createHostPath: boolean
@@ -201,6 +203,8 @@ export interface Schedule {
 /** `x-shoal` of a service: under which names it is on the web. */
 export interface Site {
   readonly hosts: readonly string[]
+  /** The path prefixes that it serves, if not all. */
+  readonly paths?: readonly string[]
   readonly port: number | undefined
   /** For its Ingress. */
   readonly annotations?: Readonly<Record<string, string>>

@@ -52,10 +52,7 @@ const rules: readonly Rule[] = [
       'mem_swappiness memswap_limit oom_kill_disable oom_score_adj storage_opt deploy.resources.reservations.generic_resources',
     ),
   ),
-  warn(
-    'has no effect: a container gets devices from a device plugin, or all of them if it is privileged',
-    ofService('devices device_cgroup_rules'),
-  ),
+  warn('has no effect: list each device under `devices`', ofService('device_cgroup_rules')),
   warn(
     'has no effect: the cluster picks the GPUs',
     ofService('gpus.device_ids gpus.options'),

@@ -25,6 +25,13 @@ export function templateOf(object: ProjectObject): PodTemplateSpec | undefined {
   return hasTemplate ? object.spec?.template : undefined
 }
 
+/** The templates of a service's workloads, by its name in the compose file. */
+export function liveTemplates(live: readonly ProjectObject[] | undefined, service: string): readonly PodTemplateSpec[] {
+  return (live ?? [])
+    .filter(({ metadata }) => metadata.labels?.[serviceLabel] === objectName(service))
+    .flatMap((object) => templateOf(object) ?? [])
+}
+
 /** The spec of the object's Pods, if it runs any. */
 export const podSpecOf = (object: ProjectObject): PodSpec | undefined => templateOf(object)?.spec
 

@@ -1,4 +1,5 @@
 // The Pod template of a service: its one container, and what Docker would give that by default.
+import { devicesAnnotation } from '../../objects/docker/annotations.ts'
 import type {
   Container,
   ContainerPort,
@@ -18,7 +19,7 @@ import { objectName, quantityOf, unlessBlank, unlessEmpty } from './names.ts'
 import { type Exposure, portNameOf } from './network/exposure.ts'
 import { networkLabels } from './network/policies.ts'
 import { aloneLabel, type Neighbourhood, placementOf } from './placement.ts'
-import { probesOf, wholeSeconds } from './readiness.ts'
+import { probesOf, readinessAnnotations, wholeSeconds } from './readiness.ts'
 import { containerSecurity, podSecurity } from './security.ts'
 import type { Storage } from './storage/mounts.ts'
 import { fillerName, podVolumes, withPlainFolders } from './storage/pod-volumes.ts'
@@ -181,7 +182,7 @@ export function podTemplate(plan: ServicePlan, converting: Converting): PodTempl
   const name = objectName(service.name)
   const hasDefaults = getsDockerDefaults(service, converting)
   const storage = hasDefaults ? withPlainFolders(plan.storage) : plan.storage
-  const { volumes, mounts, copiers, filler } = podVolumes(service, storage, converting)
+  const { volumes, mounts, devices, copiers, filler } = podVolumes(service, storage, converting)
   const image = {
     image: imageOf(service, converting),
     imagePullPolicy: imagePullPolicyOf(service, converting),
@@ -203,6 +204,8 @@ export function podTemplate(plan: ServicePlan, converting: Converting): PodTempl
   }
   const annotations = {
     ...dockerAnnotations(service, storage.mountings, converting),
+    ...(isJob ? {} : readinessAnnotations(service, exposure, converting)),
+    ...(devices.length === 0 ? {} : { [devicesAnnotation]: devices.join(',') }),
     ...annotationsOf(service.labels, service.at('labels'), converting),
     ...annotationsOf(service.annotations, service.at('annotations'), converting),
     ...(filler === undefined ? {} : { [optionalInitAnnotation]: fillerName }),

@@ -94,9 +94,11 @@ export function replacementOf(
       `the site pauses during a deployment, since the old Pod stops first; ${remedy}`,
     )
   }
+  // Only one program at a time can use a serial port.
+  const hasDevices = gpus > 0 || storage.mountings.some(({ isDevice }) => isDevice)
   return {
     stopsFirst:
-      obstacle !== undefined || ownsData || (order ?? (gpus > 0 ? 'stop-first' : 'start-first')) === 'stop-first',
+      obstacle !== undefined || ownsData || (order ?? (hasDevices ? 'stop-first' : 'start-first')) === 'stop-first',
     isAlone: storage.isDatabase || ownsData || maxReplicasPerNode === 1,
   }
 }

@@ -1,7 +1,7 @@
 // Keeps the annotations with which people guard an Ingress from getting lost unnoticed. Pure.
 import type { Conversion, ProjectObject } from '../convert/types.ts'
 import { hostMoves } from './errors.ts'
-import { hostsOf } from './kinds.ts'
+import { ingressFor, pathsOf } from './kinds.ts'
 
 /** Those that programs write. */
 const ownAnnotations = /^(shoal\.dev\/(host-flags|hosts-since)$|kubectl\.kubernetes\.io\/)/
@@ -20,17 +20,23 @@ export function lostAnnotations(removed: readonly ProjectObject[]): readonly str
   })
 }
 
+const ingressNamed = (objects: readonly ProjectObject[], name: string): ProjectObject | undefined =>
+  objects.find(({ kind, metadata }) => kind === 'Ingress' && metadata.name === name)
+
 /**
- * People guard a site by annotations of its Ingress. Throws SHOAL_HOST_MOVES if its host would go to another Ingress
- * that lacks one of them.
+ * People guard a site by annotations of its Ingress. Throws SHOAL_HOST_MOVES if its host, or a path of it, would go to
+ * another Ingress that lacks one of them.
  */
-export function checkAnnotations({ namespace, hosts }: Conversion, live: readonly ProjectObject[]): void {
-  for (const { host, ingress } of hosts) {
-    const next =
-      live.find(({ kind, metadata }) => kind === 'Ingress' && metadata.name === ingress)?.metadata.annotations ?? {}
-    const present = live.find((object) => hostsOf(object).includes(host))
-    const annotations = addedAnnotations(present).filter((key) => !(key in next))
-    if (present !== undefined && annotations.length > 0)
-      throw hostMoves.make({ host, namespace, from: present.metadata.name, to: ingress, annotations })
+export function checkAnnotations({ namespace, hosts, objects }: Conversion, live: readonly ProjectObject[]): void {
+  for (const { host, ingress: to } of hosts) {
+    const wanted = ingressNamed(objects, to)
+    for (const present of pathsOf(wanted).flatMap((path) => ingressFor(live, host, path) ?? [])) {
+      const from = present.metadata.name
+      // If the two share the host, the compose file says which options each has.
+      const sharing = hosts.filter((other) => other.host === host).map(({ ingress }) => ingressNamed(objects, ingress))
+      const kept = [ingressNamed(live, to), ...sharing].flatMap(addedAnnotations)
+      const annotations = addedAnnotations(present).filter((key) => !kept.includes(key))
+      if (annotations.length > 0) throw hostMoves.make({ host, namespace, from, to, annotations })
+    }
   }
 }

@@ -1,6 +1,7 @@
 // Copies a folder of a machine into the volume that takes its place, by a Job, while the services that use it are
 // stopped. The folder is only read.
 import { ifAlreadyExists } from '../../client/errors.ts'
+import { nodeCpAnnotation } from '../../objects/docker/annotations.ts'
 import { isWithin } from '../compose/disk.ts'
 import { literal } from '../convert/environment.ts'
 import { folderOf, mountsOf, podSpecOf } from '../convert/live.ts'
@@ -22,7 +23,10 @@ import { apply, remove } from './writing.ts'
 /** The service's own image may have no shell. Any version of this one will do, and `shoal up` brings it along. */
 const copyImage = 'docker.io/library/busybox:latest'
 
-/** Takes the folder's name for messages, and `known` if the Job surely runs on the machine that has the data. */
+/**
+ * Takes the folder's name for messages, and `known` if the Job surely runs on the machine that has the data. A node
+ * with Shoal 0.2.0 does not provide its cp.
+ */
 const copyScript = `set -e
 [ -d /folder ] || { echo "$1 is not a folder"; exit 1; }
 entries=$(ls -A /folder)
@@ -30,7 +34,11 @@ if [ -z "$entries" ] && [ "$2" != known ]; then
   echo "$1 is empty on this machine: name its machine with node.hostname, or use a named volume to start empty"
   exit 1
 fi
-cp -a /folder/. /volume/
+if [ -e /node/cp ]; then
+  /node/ld.so --library-path /node /node/cp -a /folder/. /volume/
+else
+  cp -a /folder/. /volume/
+fi
 chown "$(stat -c %u:%g /folder)" /volume
 chmod "$(stat -c %a /folder)" /volume
 sync -f /volume || sync`
@@ -114,7 +122,7 @@ function copyJob(
     apiVersion: 'batch/v1',
     kind: 'Job',
     metadata: { name, namespace: service.metadata.namespace, labels },
-    spec: { backoffLimit: 0, template: { metadata: { labels }, spec } },
+    spec: { backoffLimit: 0, template: { metadata: { labels, annotations: { [nodeCpAnnotation]: '/node' } }, spec } },
   }
 }
 

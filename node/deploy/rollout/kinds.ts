@@ -57,6 +57,21 @@ export const isVolume = ({ kind }: ProjectObject): boolean => kind === 'Persiste
 export const hostsOf = (object: ProjectObject): readonly string[] =>
   (object.kind === 'Ingress' ? (object.spec?.rules ?? []) : []).flatMap(({ host }) => host ?? [])
 
+/** The path prefixes that it serves on each of its hosts. */
+export function pathsOf(object: ProjectObject | undefined): readonly string[] {
+  const rule = object?.kind === 'Ingress' ? object.spec?.rules?.[0] : undefined
+  return rule?.http?.paths.map(({ path = '/' }) => path) ?? ['/']
+}
+
+/** The Ingress that gets the requests for a path of a host: the one with the longest matching prefix. */
+export function ingressFor(objects: readonly ProjectObject[], host: string, path: string): ProjectObject | undefined {
+  const matches = objects
+    .filter((object) => hostsOf(object).includes(host))
+    .flatMap((object) => pathsOf(object).map((prefix) => ({ object, prefix })))
+    .filter(({ prefix }) => prefix === '/' || `${path}/`.startsWith(`${prefix}/`))
+  return matches.toSorted((a, b) => b.prefix.length - a.prefix.length)[0]?.object
+}
+
 /** The service that it belongs to; empty if it is of the whole project. */
 export const serviceOf = ({ metadata }: ApiObject): string => metadata.labels?.[serviceLabel] ?? ''
 

@@ -8,7 +8,7 @@ import { pods } from '../../client/resource-types.ts'
 import type { Transport } from '../../client/types.ts'
 import { messageOf } from '../../base/errors.ts'
 import { unlessAborted } from '../../base/unless-aborted.ts'
-import { dockerResolverAddress, hasDockerDefaults } from '../../objects/docker/annotations.ts'
+import { devicesAnnotation, dockerResolverAddress, hasDockerDefaults, nodeCpAnnotation } from '../../objects/docker/annotations.ts'
 import type { Container, Pod, Secret } from '../../objects/generated/core-v1.ts'
 import { hasIsolatedLabel } from '../../objects/services/isolated.ts'
 import { isOptionalInit } from '../../objects/pods/optional-init.ts'
@@ -24,7 +24,7 @@ import { readPodObjects, readRuntimeHandler, readServices } from '../objects-rea
 import type { PodObjects } from '../objects-reader.ts'
 import { type HandlerDeps, runHook } from '../probes/handlers.ts'
 import type { PodCgroups } from '../pod-cgroups.ts'
-import type { ContainerConfig, IdMapping, RuntimeMount, RuntimeContainerStatus, SandboxConfig } from '../runtime/types.ts'
+import type { ContainerConfig, IdMapping, RuntimeDevice, RuntimeMount, RuntimeContainerStatus, SandboxConfig } from '../runtime/types.ts'
 import type { UserRanges } from '../user-ranges.ts'
 import { readEnvFiles } from '../volumes/env-files.ts'
 import type { Volumes } from '../volumes/volumes.ts'
@@ -369,7 +369,7 @@ export class Starter {
     const named = new Map(variables.map((each) => [each.key, each.value]))
     const own = await this.#ownMounts(view, container, action.attempt)
     const ofVolumes = await this.#deps.volumes.mounts(pod, container, paths, named, await this.#canRecurse(pod, container))
-    const mounts = [...ofVolumes, ...imageMounts(container, image.mounted, named)]
+    const mounts = [...ofVolumes, ...imageMounts(container, image.mounted, named), ...await this.#nodeCp(pod)]
     const taken = new Set(mounts.map((each) => each.containerPath))
     const size = { resources: withPodLimits(container.resources, specOf(pod).resources) }
     const resources = machine.cgroups === undefined ? undefined : { ...containerResources(size, machine.cgroups), oomScoreAdj: oomScore(pod, container, machine.memoryBytes) }
@@ -380,13 +380,25 @@ export class Starter {
       environment: variables,
       mounts: [...(fitted?.mounts ?? []).filter((each) => !taken.has(each.containerPath)), ...mounts, ...own.mounts.filter((each) => !taken.has(each.containerPath))],
       fitted,
-      volumeDevices: this.#deps.volumes.devices(pod, container, paths),
+      volumeDevices: [...this.#deps.volumes.devices(pod, container, paths), ...await this.#hostDevices(pod, container)],
       resources,
       terminationFile: own.terminationFile,
       joinedId: this.#joined(view, action.target),
       users: await this.#users(pod),
       round: action.round,
     })
+  }
+
+  async #hostDevices(pod: Pod, container: Container): Promise<readonly RuntimeDevice[]> {
+    if (pod.metadata.annotations?.[devicesAnnotation] === undefined) return []
+    const { hostDevices } = await import('../docker/devices.ts')
+    const folder = join(this.#deps.volumes.podDirectory(identityOf(pod).uid), 'host-devices', container.name)
+    return hostDevices(pod, container, this.#deps.machine().cgroups === undefined ? undefined : folder)
+  }
+
+  async #nodeCp(pod: Pod): Promise<readonly RuntimeMount[]> {
+    const folder = pod.metadata.annotations?.[nodeCpAnnotation]
+    return folder === undefined ? [] : (await import('../docker/node-cp.ts')).nodeCpMounts(folder)
   }
 
   /** Whether the runtime can make read-only what is mounted below a mount; it is only asked for containers that want it. */

@@ -1,4 +1,5 @@
 // Which containers of a Pod are probed, and how. Pure.
+import { readyAfterMsOf } from '../../objects/docker/annotations.ts'
 import type { Container, Pod, Probe } from '../../objects/generated/core-v1.ts'
 import { isPodReady } from '../../objects/pods/lifecycle.ts'
 import type { RuntimeContainerStatus } from '../runtime/types.ts'
@@ -45,11 +46,12 @@ export function probedContainers(
 ): ReadonlyMap<string, Probed> {
   const specs = new Map(containersOf(pod).map(({ container }) => [container.name, container]))
   const probed = new Map<string, Probed>()
+  const readyAfterMs = readyAfterMsOf(pod)
   for (const each of containers) {
     const spec = specs.get(each.name)
     if (spec === undefined || each.state !== 'running' || each.sandboxId !== sandboxId) continue
     const container = hasLiteralProbes(each.annotations) ? spec : withExpandedProbes(spec)
-    probed.set(each.id, { container, startedMs: each.startedMs, ...verdictsOf(pod, each.id) })
+    probed.set(each.id, { container, startedMs: each.startedMs, readyAfterMs, ...verdictsOf(pod, each.id) })
   }
   return probed
 }

@@ -24,6 +24,8 @@ export interface Probed {
   readonly container: Container
   /** By the wall clock. */
   readonly startedMs: number
+  /** From this age on its readiness probe passes without an attempt. */
+  readonly readyAfterMs?: number | undefined
   /** What its probes had found before this daemon: it stands until they find otherwise, so that a restart takes no Pod out of service. */
   readonly hasStarted?: boolean
   readonly wasReady?: boolean
@@ -40,6 +42,7 @@ export interface ProbeCount {
 interface Running {
   readonly container: Container
   readonly startedMs: number
+  readonly readyAfterMs: number
   readonly tallies: Map<ProbeKind, Tally>
   readonly timers: Map<ProbeKind, Timer>
   failure: Health['failure']
@@ -82,9 +85,9 @@ export class Prober {
       for (const timer of running.timers.values()) timer.cancel()
       this.#running.delete(id)
     }
-    for (const [id, { container, startedMs, hasStarted = false, wasReady = false }] of containers) {
+    for (const [id, { container, startedMs, readyAfterMs = Infinity, hasStarted = false, wasReady = false }] of containers) {
       if (this.#stopped || this.#running.has(id)) continue
-      const running: Running = { container, startedMs, tallies: new Map(), timers: new Map(), failure: undefined, eagerMs: firstEagerMs, stopped: false }
+      const running: Running = { container, startedMs, readyAfterMs, tallies: new Map(), timers: new Map(), failure: undefined, eagerMs: firstEagerMs, stopped: false }
       const passing = { startup: hasStarted, readiness: wasReady, liveness: true }
       for (const kind of ['startup', 'readiness', 'liveness'] as const) {
         if (probeOf(container, kind) !== undefined) running.tallies.set(kind, { ...freshTally(kind), passing: passing[kind] })
@@ -143,7 +146,8 @@ export class Prober {
   }
 
   async #probe(id: string, running: Running, kind: ProbeKind, probe: Probe): Promise<void> {
-    const result = await this.#deps.attempt(probe, running.container, id)
+    const isWaived = kind === 'readiness' && this.#deps.clock.wallMs() - running.startedMs >= running.readyAfterMs
+    const result: AttemptResult = isWaived ? { ok: true, message: '' } : await this.#deps.attempt(probe, running.container, id)
     if (running.stopped) return
     this.#count(running.container.name, kind, result.isUnknown === true ? 'unknown' : result.ok ? 'successful' : 'failed')
     const ageMs = this.#deps.clock.wallMs() - running.startedMs

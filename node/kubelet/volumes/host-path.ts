@@ -1,5 +1,6 @@
 // hostPath volumes: a path of the machine, checked or made as its type asks (Kubernetes documentation, hostPath).
 import type { Transport } from '../../client/types.ts'
+import { isDeviceVolume } from '../../objects/docker/annotations.ts'
 import type { Pod } from '../../objects/generated/core-v1.ts'
 import { hasIsolatedLabel } from '../../objects/services/isolated.ts'
 import { isOfProject, oneOffLabel } from '../../objects/pods/projects.ts'
@@ -61,6 +62,8 @@ export function hostPathKind({ folders, transport, volumeTransport = transport }
       if (reason !== undefined) throw volumeFailed.make({ volume: volume.name, reason })
       const opening = hasIsolatedLabel(pod) && pod.status?.phase !== 'Running' ? await whyNotPlainFiles(path) : undefined
       if (opening !== undefined) throw volumeFailed.make({ volume: volume.name, reason: `the Pod must be isolated, but ${opening}` })
+      // A folder in the place of an unplugged device would keep it from coming back.
+      if (isDeviceVolume(pod, volume.name)) return path
       await hostPath(volume.name, path, source?.type)
       if (isDeployed) await recordMount(folders.volumesDirectory, path)
       return path

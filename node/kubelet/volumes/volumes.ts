@@ -8,6 +8,7 @@ import { messageOf } from '../../base/errors.ts'
 import type { Metrics } from '../../base/metrics.ts'
 import type { EventRecorder } from '../../client/event-recorder.ts'
 import type { Transport } from '../../client/types.ts'
+import { isDeviceVolume } from '../../objects/docker/annotations.ts'
 import type { Container, Node, Pod, Volume } from '../../objects/generated/core-v1.ts'
 import { claimOf } from '../../objects/volumes/claims.ts'
 import { containerConfigFailed, volumeFailed } from '../errors.ts'
@@ -129,14 +130,14 @@ export class Volumes {
   }
 
   /**
-   * The container's mounts, but those of images. `paths` is what setUp answered, `canRecurse` whether the runtime can make read-only what is mounted
+   * The container's mounts, but those of images and devices. `paths` is what setUp answered, `canRecurse` whether the runtime can make read-only what is mounted
    * below a mount. Throws containerConfigFailed for what the container asks for and cannot have, and volumeFailed.
    */
   async mounts(pod: Pod, container: Container, paths: ReadonlyMap<string, string>, variables: ReadonlyMap<string, string>, canRecurse = false): Promise<readonly RuntimeMount[]> {
     const mounts: RuntimeMount[] = []
     for (const [index, mount] of (container.volumeMounts ?? []).entries()) {
       const volume = specOf(pod).volumes?.find((each) => each.name === mount.name)
-      if (volume?.image !== undefined) continue
+      if (volume?.image !== undefined || isDeviceVolume(pod, mount.name)) continue
       const root = paths.get(mount.name)
       if (root === undefined) throw containerConfigFailed.make({ reason: `cannot find volume "${mount.name}" to mount into container "${container.name}"` })
       const part = subPathOf(mount, variables)

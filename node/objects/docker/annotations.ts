@@ -7,6 +7,12 @@ export const dockerDefaultsAnnotation = 'shoal.dev/docker-defaults'
 export const privateFilesOwnerAnnotation = 'shoal.dev/private-files-owner'
 /** The signal that stops the Pod's main containers, such as `SIGINT` or `37`. */
 export const stopSignalAnnotation = 'shoal.dev/stop-signal'
+/** After running for this many seconds, a container is ready whatever its readiness probe would find. */
+export const readyAfterAnnotation = 'shoal.dev/ready-after-seconds'
+/** The names of the hostPath volumes that containers get as devices, separated by commas. */
+export const devicesAnnotation = 'shoal.dev/devices'
+/** A folder in which the Pod's containers get the node's `cp`, its libraries, and their loader as `ld.so`. */
+export const nodeCpAnnotation = 'shoal.dev/node-cp'
 
 /** Where Docker's DNS server listens inside each container. */
 export const dockerResolverAddress = '127.0.0.11'
@@ -19,6 +25,17 @@ interface Annotated {
 /** Whether the Pod has {@link dockerDefaultsAnnotation}. */
 export function hasDockerDefaults({ metadata }: Annotated): boolean {
   return metadata?.annotations?.[dockerDefaultsAnnotation] === 'true'
+}
+
+/** The value of {@link readyAfterAnnotation}, if it is valid. */
+export function readyAfterMsOf({ metadata }: Annotated): number | undefined {
+  const seconds = metadata?.annotations?.[readyAfterAnnotation] ?? ''
+  return /^\d+$/.test(seconds) ? Number(seconds) * 1000 : undefined
+}
+
+/** Whether {@link devicesAnnotation} names the volume. */
+export function isDeviceVolume({ metadata }: Annotated, volume: string): boolean {
+  return metadata?.annotations?.[devicesAnnotation]?.split(',').includes(volume) === true
 }
 
 /** A user ID written as text; undefined for a name and for a number that is out of range. */

@@ -1,8 +1,7 @@
 // Runs small projects under Docker Compose and under Shoal, and compares what their containers see. Each case either
 // shows the same under both, or the deployment names the difference with file and line. `-g NAME` selects cases.
 import { equal, notEqual, ok } from 'node:assert/strict'
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { mkdtempSync, rmSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { Slots } from '../../../node/base/slots.ts'
 import { TestCommand } from '../../support/cli/command.ts'
@@ -11,11 +10,12 @@ import { type Case, images, writeCase } from '../../support/docker/case.ts'
 import { type DockerDaemon, startDockerDaemon } from '../../support/docker/daemon.ts'
 import { observe, underDocker, underShoal, withDaemon } from '../../support/docker/engines.ts'
 import { fileCases } from '../../support/docker/file-cases.ts'
+import { homeCases } from '../../support/docker/home-cases.ts'
 import { lifecycleCases } from '../../support/docker/lifecycle-cases.ts'
 import { networkCases } from '../../support/docker/network-cases.ts'
 import { processCases } from '../../support/docker/process-cases.ts'
 
-const cases = Object.entries({ ...networkCases, ...fileCases, ...lifecycleCases, ...processCases })
+const cases = Object.entries({ ...networkCases, ...fileCases, ...homeCases, ...lifecycleCases, ...processCases })
 
 /** A case mostly waits, so several run side by side. */
 const casesAtOnce = 4
@@ -24,7 +24,8 @@ const casesAhead = 12
 
 describe('e2e / sites / the same project under Docker Compose and Shoal', function () {
   this.timeout(600_000)
-  const folder = mkdtempSync(join(tmpdir(), 'shoal-docker-'))
+  // A folder under /tmp cannot become a volume.
+  const folder = mkdtempSync('/var/tmp/shoal-docker-')
   const command = new TestCommand()
   const started = new Map<string, Promise<PromiseSettledResult<void>[]>>()
   const slots = new Slots(casesAtOnce)
@@ -35,6 +36,7 @@ describe('e2e / sites / the same project under Docker Compose and Shoal', functi
     daemon = await startDockerDaemon(folder)
     cluster = await TestCluster.up('--peers', '1')
     await cluster.favourPods()
+    symlinkSync(join(cluster.home, 'images'), join(folder, 'images'))
     for (const name of ['busybox', 'nginx'])
       await withDaemon(daemon, ['docker', 'load', '--input', join(cluster.home, 'images', `${name}.tar`)])
     for (const [name, instructions] of Object.entries(images))

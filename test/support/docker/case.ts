@@ -1,4 +1,5 @@
 // The form of a project that is run under Docker Compose and under Shoal, and the parts that such projects share.
+import { execFileSync } from 'node:child_process'
 import { chmodSync, chownSync, mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { dump } from 'js-yaml'
@@ -21,6 +22,8 @@ export interface Case {
   readonly sections?: object
   readonly files?: Readonly<Record<string, string>>
   readonly permissions?: Readonly<Record<string, readonly [owner: number, mode: number]>>
+  /** A script that runs in the project's folder before the project starts. */
+  readonly prepare?: string
   /** For `shoal deploy`. */
   readonly flags?: readonly string[]
   /** A service that is stopped once the project is up. */
@@ -72,7 +75,10 @@ export const serve = (page: string, port = 80): string =>
 export const serving = (page: string, port = 80): object => reporting(serve(page, port))
 
 /** Writes the project into a new folder, and returns the lines of its compose.yaml. */
-export function writeCase(folder: string, { services, sections, files, permissions = {} }: Case): readonly string[] {
+export function writeCase(
+  folder: string,
+  { services, sections, files, permissions = {}, prepare }: Case,
+): readonly string[] {
   const complete = Object.entries(services).map(([name, service]) => [
     name,
     { image: 'busybox', stop_grace_period: '1s', ...service },
@@ -84,5 +90,6 @@ export function writeCase(folder: string, { services, sections, files, permissio
     chownSync(join(folder, path), owner, owner)
     chmodSync(join(folder, path), mode)
   }
+  if (prepare !== undefined) execFileSync('sh', ['-ec', prepare], { cwd: folder })
   return text.split('\n')
 }

@@ -34,8 +34,6 @@ function runningOnce(ofTask: object, ofApp: object = {}): Case {
 }
 
 const failsOnce = '[ -e /shared/failed ] || { touch /shared/failed /own; exit 1; }'
-/** Long enough for the container to start, since only then the rule for readiness is named. */
-const givingUp = ['--timeout=45']
 
 /** Readiness, signals, hooks, restarts and services that run once. */
 export const lifecycleCases: Cases = {
@@ -47,9 +45,7 @@ export const lifecycleCases: Cases = {
   },
   'ready-port-unused': {
     services: { app: { ...reporting('echo runs'), ports: ['8120:9229'] } },
-    flags: givingUp,
     sees: 'runs',
-    difference: { sees: 'not deployed', says: 'waits until port 9229', at: '8120:9229' },
   },
   'ready-by-healthcheck': waitingFor({ healthcheck }),
   'ready-by-image': waitingFor({ image: 'with-healthcheck' }),
@@ -68,7 +64,6 @@ export const lifecycleCases: Cases = {
   'init-reaps': {
     services: { app: { ...reporting('orphan=$(sleep 1 & echo $!); sleep 5; can test -e /proc/$orphan'), init: true } },
     sees: 'no',
-    difference: { sees: 'yes', says: 'remain as zombies', at: 'init:' },
   },
   'once-by-default': runningOnce({}),
   'once-awaited': runningOnce({}, after('seed', 'service_completed_successfully')),

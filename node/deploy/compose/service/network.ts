@@ -1,4 +1,5 @@
 // Reads how a service is reached and reaches others: ports, networks, names, and `x-shoal` with its hosts.
+import { posix } from 'node:path'
 import { plainAddress, plainNetwork } from '../../../objects/address-ranges.ts'
 import type { Field } from '../field.ts'
 import { portRange } from '../spellings.ts'
@@ -89,12 +90,22 @@ function siteAnnotationsOf(extension: Field): Pick<Site, 'annotations'> {
   return entries.length === 0 ? {} : { annotations: Object.fromEntries(entries) }
 }
 
+function sitePathsOf(field: Field): Pick<Site, 'paths'> {
+  if (!field.isSet) return {}
+  const paths = field.texts().map((path) => path.replace(/(?<=.)\/$/, ''))
+  const isPrefix = (path: string): boolean => /^\/[\w./~@:+-]*$/.test(path) && posix.resolve(path) === path
+  // An unset variable must not publish the whole service.
+  if (paths.length === 0 || !paths.every(isPrefix)) throw field.mistake('must be a path prefix, such as /api')
+  return { paths: [...new Set(paths)] }
+}
+
 function siteOf(field: Field): Site | undefined {
   const hosts = field.get('host').texts()
   const port = field.get('port').port()
+  const paths = sitePathsOf(field.get('path'))
   // `--host` prefers a service with a site, and a limit says nothing about the web.
   const keys = field.tree?.kind === 'mapping' ? [...field.tree.entries.keys()] : []
-  return field.isSet && keys.join() !== 'allow' ? { hosts, port, ...siteAnnotationsOf(field) } : undefined
+  return field.isSet && keys.join() !== 'allow' ? { hosts, port, ...paths, ...siteAnnotationsOf(field) } : undefined
 }
 
 function modeOf(field: Field, { findings }: Reading): Service['networkMode'] {

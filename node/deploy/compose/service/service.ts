@@ -148,7 +148,9 @@ function withBorrowed(
   earlier: ReadonlyMap<string, Service>,
 ): readonly Mount[] {
   const borrowed = references.flatMap(({ service: lender, suffix }) => {
-    const lent = (earlier.get(lender)?.mounts ?? []).filter(({ type }) => type !== 'tmpfs')
+    const lent = (earlier.get(lender)?.mounts ?? []).filter(
+      ({ type, isDevice }) => type !== 'tmpfs' && isDevice !== true,
+    )
     return lent.map((mount) => ({
       ...mount,
       lender: mount.lender ?? lender,

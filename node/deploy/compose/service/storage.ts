@@ -1,4 +1,4 @@
-// Reads what a service mounts: `volumes`, `volumes_from`, `tmpfs`, `shm_size`, `configs` and `secrets`.
+// Reads what a service mounts: `volumes`, `volumes_from`, `tmpfs`, `shm_size`, `devices`, `configs` and `secrets`.
 import { posix } from 'node:path'
 import { isWithin } from '../disk.ts'
 import type { ImageFacts } from '../dockerfile.ts'
@@ -115,6 +115,21 @@ function tmpfsOf(item: Field, { findings }: Reading): Mount {
   }
 }
 
+function deviceOf(item: Field, isPrivileged: boolean, { findings }: Reading): readonly Mount[] {
+  const source = cleanPath(item.get('source').text() ?? '')
+  const target = cleanPath(item.get('target').text() ?? source)
+  const permissions = item.get('permissions').text() ?? 'rwm'
+  if (!/^[rwm]+$/.test(permissions)) throw item.mistake(`the permissions must be r, w or m, not "${permissions}"`)
+  if (!source.startsWith('/dev/')) {
+    findings.warn(item.origin, 'has no effect: name a path under /dev, or use `gpus` for an NVIDIA GPU')
+    return []
+  }
+  // A privileged container has every device at its own path.
+  if (isPrivileged && source === target) return []
+  const readOnly = !permissions.includes('w')
+  return [{ ...plainMount, at: item.at, type: 'bind', source, target, readOnly, isOfMachine: true, isDevice: true }]
+}
+
 function sharedMemory(field: Field): readonly Mount[] {
   const sizeBytes = field.bytes()
   return sizeBytes === undefined ? [] : [{ ...plainMount, at: field.at, type: 'tmpfs', target: '/dev/shm', sizeBytes }]
@@ -138,6 +153,7 @@ function declaredByImage({ volumes }: ImageFacts, { findings }: Reading): readon
 
 /** The mounts of a service, one for each target. Those of `volumes_from` are added once all services are read. */
 export function readMounts(service: Field, facts: ImageFacts, reading: Reading): readonly Mount[] {
+  const isPrivileged = service.get('privileged').flag() ?? false
   const mounts = [
     ...declaredByImage(facts, reading),
     ...sharedMemory(service.get('shm_size')),
@@ -146,6 +162,7 @@ export function readMounts(service: Field, facts: ImageFacts, reading: Reading):
       .items()
       .map((item) => tmpfsOf(item, reading)),
     ...uniqueFields(service, 'volumes').map((item) => mountOf(item, reading)),
+    ...uniqueFields(service, 'devices').flatMap((item) => deviceOf(item, isPrivileged, reading)),
   ]
   return [...new Map(mounts.map((mount) => [mount.target, mount])).values()]
 }

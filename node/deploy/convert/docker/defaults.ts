@@ -9,11 +9,9 @@ import {
 } from '../../../objects/docker/annotations.ts'
 import type { Origin, Service } from '../../compose/types.ts'
 import type { Converting } from '../converting.ts'
-import { templateOf } from '../live.ts'
+import { liveTemplates } from '../live.ts'
 import { mentions } from '../mentions.ts'
-import { objectName } from '../names.ts'
 import type { Mounting } from '../storage/types.ts'
-import { serviceLabel } from '../types.ts'
 import { privateFilesOwnerOf } from './files.ts'
 
 /** An annotation, and the setting that needs it. */
@@ -28,9 +26,7 @@ interface Request {
  * image's configuration only when it restarts anyway (../../registries/pinning.ts).
  */
 export function getsDockerDefaults({ name }: Service, { options }: Converting): boolean {
-  const templates = (options.live ?? [])
-    .filter(({ metadata }) => metadata.labels?.[serviceLabel] === objectName(name))
-    .flatMap((object) => templateOf(object) ?? [])
+  const templates = liveTemplates(options.live, name)
   return templates.length === 0 || templates.some(hasDockerDefaults) || options.imageConfigs?.has(name) === true
 }
 

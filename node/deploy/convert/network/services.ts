@@ -90,7 +90,7 @@ function addNames(
 }
 
 /** The Ingress has a Service of its own, which finds the port of each Pod by its name. */
-function addIngress(service: Service, { hosts, port }: WebSite, converting: Converting): readonly ServedHost[] {
+function addIngress(service: Service, { hosts, paths, port }: WebSite, converting: Converting): readonly ServedHost[] {
   const backend = `${objectName(service.name)}-${webPortName}`
   addService(
     backend,
@@ -101,9 +101,8 @@ function addIngress(service: Service, { hosts, port }: WebSite, converting: Conv
   )
   const annotations = { ...service.site?.annotations, ...ingressAnnotations(service.allow) }
   const metadata = converting.metadata(objectName(service.name), service, annotations)
-  const http = {
-    paths: [{ path: '/', pathType: 'Prefix', backend: { service: { name: backend, port: { name: webPortName } } } }],
-  }
+  const target = { service: { name: backend, port: { name: webPortName } } }
+  const http = { paths: paths.map((path) => ({ path, pathType: 'Prefix', backend: target })) }
   converting.add(
     {
       apiVersion: 'networking.k8s.io/v1',

@@ -1,5 +1,5 @@
-// Which service answers for which hosts, and on which of its ports: from `x-shoal` and from the flags `--host` and
-// `--port`.
+// Which service answers for which hosts and paths, and on which of its ports: from `x-shoal` and from the flags
+// `--host` and `--port`.
 import { domainToASCII } from 'node:url'
 import { plainAddress } from '../../../objects/address-ranges.ts'
 import { dnsSubdomain, wildcardSubdomain } from '../../../objects/names.ts'
@@ -10,11 +10,16 @@ import { objectName } from '../names.ts'
 /** The hosts of a service. */
 export interface WebSite {
   readonly hosts: readonly string[]
+  /** The path prefixes that it serves on each of them. */
+  readonly paths: readonly string[]
   /** The port of the container, which speaks HTTP. */
   readonly port: number
+  readonly isPortGuessed: boolean
 }
 
 const usualWebPorts = [80, 8080, 3000, 8000]
+
+const servesRoot = ({ site }: Service): boolean => site?.paths?.includes('/') ?? true
 
 /** The TCP ports of a service, from the best source that names any. */
 function tcpTargets({ ports, expose, imagePorts }: Service): readonly number[] {
@@ -48,7 +53,8 @@ function frontOf(host: string, { project, options, findings }: Converting): Serv
       !project.services.some(({ dependsOn }) => dependsOn.some((each) => each.service === service.name)),
     () => true,
   ]
-  const candidates = tests.map((test) => project.services.filter(test)).find((passed) => passed.length > 0) ?? []
+  const fronts = project.services.some(servesRoot) ? project.services.filter(servesRoot) : project.services
+  const candidates = tests.map((test) => fronts.filter(test)).find((passed) => passed.length > 0) ?? []
   if (candidates.length === 1) return candidates[0]
   const names = candidates.map(({ name }) => name)
   findings.refuse(flagOrigin('--host'), `may mean ${names.join(' or ')}; say which, as in --host ${names[0]}=HOST`)
@@ -66,6 +72,26 @@ function flaggedHosts(converting: Converting): ReadonlyMap<Service, readonly str
     else if (name !== undefined) findings.refuse(flagOrigin('--host'), `the project has no service "${name}"`)
   }
   return hosts
+}
+
+/** A service that serves only paths follows `--host`, if it names no host or one that the flag replaces. */
+function writtenHosts(service: Service, flagged: ReadonlyMap<Service, readonly string[]>): readonly string[] {
+  const own = service.site?.hosts ?? []
+  if (flagged.has(service) || servesRoot(service)) return flagged.get(service) ?? own
+  if (own.length === 0) return [...flagged.values()].flat()
+  return own.flatMap((host) => [...flagged].find(([{ site }]) => site?.hosts.includes(host))?.[1] ?? host)
+}
+
+/** A limit covers only the paths of its own service, which is easy to overlook. */
+function checkSharedHosts(sites: ReadonlyMap<string, WebSite>, { project, findings }: Converting): void {
+  const hostsOf = ({ name }: Service): ReadonlySet<string> => new Set(sites.get(name)?.hosts)
+  for (const open of project.services.filter((service) => service.allow === undefined && !servesRoot(service))) {
+    const limited = project.services.find(
+      (other) => other.allow !== undefined && servesRoot(other) && !hostsOf(other).isDisjointFrom(hostsOf(open)),
+    )
+    if (limited !== undefined)
+      findings.warn(open.at('x-shoal', 'path'), `is open to everyone: x-shoal.allow of ${limited.name} does not apply`)
+  }
 }
 
 function hostOf(written: string, origin: Origin, { findings }: Converting): string {
@@ -119,24 +145,24 @@ export function planSites(converting: Converting): ReadonlyMap<string, WebSite> 
   const owners = new Map<string, string>()
   for (const service of project.services) {
     const origin = flagged.has(service) ? flagOrigin('--host') : service.at('x-shoal', 'host')
-    const hosts = [
-      ...new Set((flagged.get(service) ?? service.site?.hosts ?? []).map((host) => hostOf(host, origin, converting))),
-    ]
+    const hosts = [...new Set(writtenHosts(service, flagged).map((host) => hostOf(host, origin, converting)))]
     checkProxyLabels(service, hosts.length > 0, converting)
-    if (hosts.length === 0 && service.site?.annotations !== undefined) {
+    if (hosts.length === 0 && (service.site?.annotations ?? service.site?.paths) !== undefined) {
       findings.warn(service.at('x-shoal'), 'its HTTP options have no effect without x-shoal.host or --host')
     }
     if (hosts.length === 0) continue
-    for (const host of hosts) {
-      if (owners.has(host)) findings.refuse(origin, `${host} is the host of ${owners.get(host)} already`)
-      owners.set(host, service.name)
+    const paths = service.site?.paths ?? ['/']
+    for (const url of hosts.flatMap((host) => paths.map((path) => (path === '/' ? host : host + path)))) {
+      if (owners.has(url))
+        findings.refuse(origin, `${url} is the host of ${owners.get(url)} already; give each its own x-shoal.path`)
+      owners.set(url, service.name)
     }
     const flaggedPort = flagged.has(service) || flagged.size === 0 ? options.port : undefined
-    sites.set(service.name, {
-      hosts,
-      port: flaggedPort ?? service.site?.port ?? guessedPort(service, origin, converting),
-    })
+    const namedPort = flaggedPort ?? service.site?.port
+    const port = namedPort ?? guessedPort(service, origin, converting)
+    sites.set(service.name, { hosts, paths, port, isPortGuessed: namedPort === undefined })
   }
+  checkSharedHosts(sites, converting)
   const servedByFlag = (options.hosts ?? []).length > 0 ? 1 : sites.size
   if (options.port !== undefined && project.source === 'compose' && (servedByFlag !== 1 || flagged.size > 1)) {
     findings.refuse(

@@ -27,6 +27,8 @@ export interface Storage {
   readonly isDatabase: boolean
 }
 
+const pinningRemedy = 'choose it with the constraint node.hostname==NAME in deploy.placement'
+
 function mountingOf(
   mount: Mount,
   service: Service,
@@ -39,6 +41,11 @@ function mountingOf(
   if (/\/(docker|podman)\.sock$/.test(mount.source ?? '')) {
     converting.findings.warn(mount.at(), 'is left out: the containers of the cluster do not run in Docker')
     return undefined
+  }
+  if (mount.isDevice === true) {
+    if (service.deploy.mode !== 'global' && !isPinned(service))
+      converting.findings.warn(mount.at(), `must exist on the node that the cluster picks; ${pinningRemedy}`)
+    return { ...common, backing: machinePath(mount.source ?? ''), isDevice: true }
   }
   if (!mount.isOfMachine) return bindMounting(mount, service, data, converting)
   const imported = importedMounting(mount, service, converting)
@@ -102,10 +109,9 @@ function holdOnMachine(service: Service, mountings: readonly Mounting[], convert
     ({ backing }) => backing.kind === 'other' && backing.isLasting && backing.source.hostPath !== undefined,
   )
   if (first === undefined || service.deploy.mode === 'global' || isPinned(service)) return []
-  const remedy = 'choose it with the constraint node.hostname==NAME in deploy.placement'
   converting.findings.warn(
     first.origin,
-    `is a path of the machine that the cluster picks, and the service stays there; ${remedy}`,
+    `is a path of the machine that the cluster picks, and the service stays there; ${pinningRemedy}`,
   )
   addClaim(machineClaim, 'paths of the machine', first.origin, converting)
   return [machineClaim]

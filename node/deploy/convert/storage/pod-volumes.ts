@@ -6,9 +6,8 @@ import type { ProjectFile, Service } from '../../compose/types.ts'
 import { filesVolume } from '../contents.ts'
 import type { Converting } from '../converting.ts'
 import { carrierImage } from '../images.ts'
-import { podSpecOf } from '../live.ts'
+import { liveTemplates } from '../live.ts'
 import { hashOf, objectName, unlessEmpty } from '../names.ts'
-import { serviceLabel } from '../types.ts'
 import type { Storage } from './mounts.ts'
 import type { Mounting } from './types.ts'
 
@@ -47,9 +46,8 @@ const syncedFill = fillScript(`flush() { ! command -v sync >/dev/null || sync "$
 
 /** A deployed service keeps its script while its volumes stay the same: another one would restart it for nothing. */
 function fillScriptOf({ name }: Service, triples: readonly string[], { options: { live = [] } }: Converting): string {
-  const isFilled = live
-    .filter(({ metadata }) => metadata.labels?.[serviceLabel] === objectName(name))
-    .flatMap((object) => podSpecOf(object)?.initContainers ?? [])
+  const isFilled = liveTemplates(live, name)
+    .flatMap(({ spec }) => spec?.initContainers ?? [])
     .some(({ command = [], args = [] }) => command.includes(unsyncedFill) && args.join() === triples.join())
   return isFilled ? unsyncedFill : syncedFill
 }
@@ -64,6 +62,8 @@ chmod -R a+rX /volume`
 export interface PodVolumes {
   readonly volumes: readonly Volume[]
   readonly mounts: readonly VolumeMount[]
+  /** The names of the volumes that are devices. */
+  readonly devices: readonly string[]
   /** Init containers that copy large files out of the images that carry them. */
   readonly copiers: readonly Container[]
   /** Without the image, which is that of the service. */
@@ -188,6 +188,7 @@ export function podVolumes(service: Service, { mountings, claims }: Storage, con
   return {
     volumes: [...new Map(volumes.map((volume) => [volume.name, volume])).values()],
     mounts,
+    devices: own.filter(({ mounting }) => mounting.isDevice === true).map(({ volume }) => volume.name),
     copiers,
     filler: filling.filler,
   }

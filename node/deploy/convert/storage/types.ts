@@ -45,5 +45,6 @@ export interface Mounting {
   readonly readOnly: boolean
   readonly subPath?: string | undefined
   readonly isFile?: boolean
+  readonly isDevice?: boolean
   readonly propagation?: string | undefined
 }

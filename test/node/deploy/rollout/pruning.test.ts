@@ -8,7 +8,7 @@ import { importFromAnnotation, importPendingAnnotation } from '../../../../node/
 import type { Conversion, ProjectObject } from '../../../../node/deploy/convert/types.ts'
 import { checkAnnotations } from '../../../../node/deploy/rollout/annotations.ts'
 import { planImports, unfilledClaims } from '../../../../node/deploy/rollout/importing.ts'
-import { keyOf, typeOf } from '../../../../node/deploy/rollout/kinds.ts'
+import { hostsOf, keyOf, typeOf } from '../../../../node/deploy/rollout/kinds.ts'
 import { removalMs } from '../../../../node/deploy/rollout/limits.ts'
 import { readOwn } from '../../../../node/deploy/rollout/ownership.ts'
 import { earlierOf, type Plan, planDeployment, planGoingBack } from '../../../../node/deploy/rollout/plan.ts'
@@ -197,6 +197,28 @@ describe('deploy / rollout / what a plan removes', () => {
     })
     doesNotThrow(() => move(ingress('old', guard), ingress('new', guard, 'other.test')))
     doesNotThrow(() => move(ingress('old', { 'shoal.dev/host-flags': '' })))
+  })
+
+  it('no guard of a path that moves to another Ingress', () => {
+    const guard = { 'nginx.ingress.kubernetes.io/auth-type': 'basic' }
+    const at = (name: string, path: string, annotations = {}): ProjectObject => ({
+      apiVersion: 'networking.k8s.io/v1',
+      kind: 'Ingress',
+      metadata: metadataOf(name, { annotations }),
+      spec: { rules: [{ host: 'shop.test', http: { paths: [{ path, pathType: 'Prefix', backend: {} }] } }] },
+    })
+    const deploying = (wanted: readonly ProjectObject[], live: readonly ProjectObject[]) => (): void => {
+      const hosts = wanted.flatMap((one) =>
+        hostsOf(one).map((host) => ({ host, service: '', ingress: one.metadata.name })),
+      )
+      checkAnnotations(conversionOf(wanted, { hosts }), live)
+    }
+    const [web, guarded, api] = [at('web', '/'), at('web', '/', guard), at('api', '/api')]
+    throws(deploying([web, api], [guarded]), { code: 'SHOAL_HOST_MOVES' })
+    throws(deploying([ingress('web', guard, 'other.test'), api], [guarded]), { code: 'SHOAL_HOST_MOVES' })
+    doesNotThrow(deploying([guarded, api], [guarded]))
+    doesNotThrow(deploying([web, api], [guarded, api]))
+    doesNotThrow(deploying([web, api], [at('admin', '/a', guard), web]))
   })
 })
 

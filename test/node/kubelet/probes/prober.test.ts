@@ -41,6 +41,15 @@ describe('kubelet / probes / prober', () => {
     follow({})
     deepEqual(health(), [true, true, undefined])
   })
+  it('waives readiness from the given age on, but not liveness', async () => {
+    answer = false
+    const container = named('a', { readinessProbe: probe, livenessProbe: { ...probe, initialDelaySeconds: 20 } })
+    prober.follow(new Map([['id', { container, startedMs: clock.wallMs(), readyAfterMs: 10_000 }]]))
+    for (let second = 0; second < 9; second++) await pass(1_000)
+    deepEqual(health(), [true, false, undefined])
+    for (let second = 0; second < 20; second++) await pass(1_000)
+    deepEqual(health(), [true, true, 'Unhealthy'])
+  })
   it('passes an attempt with a warning, and records the warning', async () => {
     const events: string[] = []
     const recorder = { event: (_: unknown, ...words: readonly unknown[]) => events.push(words.join(' ')) }
