@@ -1,6 +1,7 @@
 // The small functions and constants that the page shares with the daemon. Browsers get them as one module, without the
 // rest of their files.
 export { BackOff, retryAfterOf } from '../base/back-off.ts'
+export { dismissal, protectionPath } from '../base/findings/protection.ts'
 export { noQuorumEffect, noQuorumHeader } from '../objects/no-quorum.ts'
 export { originText, parseRecord, recordName, shortImage } from '../objects/pods/project-record.ts'
 export { managerLabel, serviceLabel, stoppedKey } from '../objects/pods/projects.ts'

@@ -85,7 +85,7 @@ describe('browser / volumes', () => {
     match(await row('cache'), /No copies[^]*88 KiB/)
     await page.getByRole('link', { name: 'Overview' }).click()
     await page
-      .getByRole('region', { name: 'Also in trouble' })
+      .getByRole('region', { name: 'To do' })
       .getByText(/copy is overdue: the newest is 3h.*basil got no copy: its disk is full/)
       .waitFor()
   })

@@ -17,6 +17,17 @@ export const card = (title: string, ...children: ComponentChild[]): JSX.Element 
 
 export const empty = (text: string): JSX.Element => h('p', { class: 'empty' }, text)
 
+/** A list that folds away all but its first lines; undefined without any. */
+export function firstLines(lines: readonly JSX.Element[], count: number): JSX.Element | undefined {
+  if (lines.length === 0) return undefined
+  const rest = lines.slice(count)
+  const folded = h('details', null, h('summary', null, `${rest.length} more`), h('ul', { class: 'lines' }, rest))
+  return h('div', null, h('ul', { class: 'lines' }, lines.slice(0, count)), rest.length > 0 && folded)
+}
+
+/** What stands beside a name. */
+export const where = (namespace = '', kind = ''): JSX.Element => h('span', { class: 'where' }, ` ${kind}${namespace === '' ? '' : ` in ${namespace}`}`)
+
 export const podLink = (namespace: string, name: string, tab = ''): string => pageOf(kinds.pods, namespace, name, tab)
 
 /** A number with its name, for the top of a page. */

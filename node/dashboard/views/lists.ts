@@ -18,6 +18,7 @@ import type { Column } from '../parts/table.ts'
 import { namespaceNow } from '../namespace.ts'
 import { amount, bytesText, coresText, keyOf, limitOf, useUsage } from '../usage.ts'
 import { rowActs } from './acts.ts'
+import { useProtection, withBackup } from '../parts/backups.ts'
 import { addressOf, portsOf } from './looks.ts'
 import { copyHealth } from './volumes.ts'
 
@@ -126,7 +127,8 @@ export function Claims({ filter }: PlaceProps): JSX.Element {
   const troubles = useTroubles('claims', namespaceNow())
   const volumes = useExplained(`volumes ${namespaceNow()}`, (code, world) => code.volumeRows(world.surveying([namespaceNow()])))
   const volumeOf = ({ metadata }: Claim): VolumeRow | undefined => volumes?.get(`${metadata.namespace}/${metadata.name}`)
-  const healthOf = (claim: Claim): Health => judged(claimHealth(claim), troubleOf(troubles, kinds.claims, claim))
+  const protection = useProtection()
+  const healthOf = (claim: Claim): Health => withBackup(judged(claimHealth(claim), troubleOf(troubles, kinds.claims, claim)), claim.metadata, protection)
   const sizeOf = ({ spec, status }: Claim): string => status?.capacity?.storage ?? spec?.resources?.requests?.storage ?? '–'
   const columns = useMemo((): readonly Column<Claim>[] => [
     { title: 'Name', lead: true, cell: (claim) => named(kinds.claims, claim), sort: ({ metadata }) => metadata.name },
@@ -136,7 +138,7 @@ export function Claims({ filter }: PlaceProps): JSX.Element {
     { title: 'Class', wide: true, cell: ({ spec }) => spec?.storageClassName ?? '–', sort: ({ spec }) => spec?.storageClassName ?? '' },
     { title: 'Size', end: true, cell: (claim) => sizeCell(volumeOf(claim)?.sizeBytes, sizeOf(claim)), sort: (claim) => -(volumeOf(claim)?.sizeBytes ?? amount(sizeOf(claim))) },
     { title: 'Age', wide: true, end: true, cell: ({ metadata }) => age(metadata.creationTimestamp, now), sort: bornMs },
-  ], [now, troubles, volumes])
+  ], [now, troubles, volumes, protection.view])
   return h(List<Claim>, {
     filter, place: '/volumes', title: 'Volumes', rows: claims.items, columns, itemOf: itself, layout: 'claims', phonePx: 104, missing: absence(claims, 'volume claims'),
     toneOf: (claim) => healthOf(claim).tone, words: (claim) => `${healthOf(claim).word} ${claim.spec?.storageClassName ?? ''} ${volumeOf(claim)?.peer ?? ''}`,

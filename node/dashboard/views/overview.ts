@@ -1,24 +1,20 @@
-// The first page: how much is well and what is not, the newest troubles, and the peers. It answers in one look whether the cluster is all
+// The first page: the summary, how much is well and what is not, the newest troubles, and the peers. It answers in one look whether the cluster is all
 // right, and leads to what is not. Who may not see Nodes or peers sees the rest.
 import { h } from 'preact'
 import type { JSX } from 'preact'
-import { severityOf, rootCause } from '../shared.ts'
 import { useCollection } from '../collection.ts'
-import { judged, troubleOf, useExplained, useTroubles } from '../explained.ts'
+import { judged, troubleOf, useTroubles } from '../explained.ts'
 import { age, eventMs, nodeHealth, podHealth, toneWords, workloadHealth } from '../health.ts'
 import type { Health } from '../health.ts'
 import { kinds, pathOf } from '../objects.ts'
 import type { KubeEvent, Node, Pod, Workload } from '../objects.ts'
-import { absence, badge, card, empty, link, podLink, useNow } from '../parts/pieces.ts'
+import { absence, badge, card, empty, link, podLink, useNow, where } from '../parts/pieces.ts'
 import { namespaceNow } from '../namespace.ts'
 import { hashOf } from '../place.ts'
 import { Peers } from './peers.ts'
-import { pageAbout } from './why.ts'
+import { Summary } from './summary.ts'
 
 const shownTroubles = 8
-
-/** What stands beside a name. */
-const where = (namespace = '', kind = ''): JSX.Element => h('span', { class: 'where' }, ` ${kind}${namespace === '' ? '' : ` in ${namespace}`}`)
 
 function Tally({ title, to, all }: { readonly title: string; readonly to: string; readonly all: readonly Health[] }): JSX.Element {
   const of = (tone: string): number => all.filter((one) => one.tone === tone).length
@@ -38,18 +34,6 @@ function bar(parts: readonly (readonly [string, number])[], total: number): JSX.
   })
 }
 
-/** What `shoal why` finds besides Pods, each with its root cause. What only suffers from a Pod that is listed is left out, unless it is a site. */
-function OtherTroubles({ namespace, ofPods }: { readonly namespace: string; readonly ofPods: ReadonlySet<string> }): JSX.Element | null {
-  const answers = useExplained(namespace, ({ whyAll }, world) => whyAll([namespace], world)) ?? []
-  const broken = answers.filter(({ subject, causes }) => subject.kind.kind !== 'Pod' && severityOf(causes) === 'broken')
-  const all = broken.map(({ subject, causes }) => ({ subject, what: rootCause(causes)?.cause ?? '' }))
-  const others = all.filter(({ subject, what }) => !ofPods.has(what) || /Ingress|Route/.test(subject.kind.kind))
-  if (others.length === 0) return null
-  return card('Also in trouble', h('ul', { class: 'lines' }, others.slice(0, shownTroubles).map(({ subject, what }) => h('li', { key: pageAbout(subject) },
-    h('span', null, link(pageAbout(subject), subject.name), where(subject.namespace, subject.kind.kind), h('small', null, what))))),
-  others.length > shownTroubles ? h('p', { class: 'quiet' }, `and ${others.length - shownTroubles} more, which `, h('code', null, 'shoal why'), ' lists') : undefined)
-}
-
 export function Overview({ isStale = false }: { readonly isStale?: boolean }): JSX.Element {
   const noTrouble = isStale ? 'None was known when the quorum was lost.' : 'Every Pod is well.'
   const namespace = namespaceNow()
@@ -65,6 +49,7 @@ export function Overview({ isStale = false }: { readonly isStale?: boolean }): J
   const warnings = [...events.items].sort((a, b) => eventMs(b) - eventMs(a)).slice(0, shownTroubles)
   return h('div', { class: 'page' },
     h('h1', null, 'Overview', namespace === '' ? undefined : h('small', null, `of ${namespace}`)),
+    h(Summary, { namespace, isStale }),
     h('div', { class: 'tallies' },
       nodes.refused === undefined ? h(Tally, { title: 'Nodes', to: '/nodes', all: nodes.items.map(nodeHealth) }) : undefined,
       h(Tally, { title: 'Deployments', to: '/workloads', all: deployments.items.map((one) => judged(workloadHealth('Deployment', one), troubleOf(ofWorkloads, kinds.deployments, one))) }),
@@ -76,6 +61,5 @@ export function Overview({ isStale = false }: { readonly isStale?: boolean }): J
       troubled.length > shownTroubles ? h('a', { href: hashOf({ path: '/pods', namespace: undefined, state: 'bad' }) }, `and ${troubled.length - shownTroubles} more`) : undefined),
       card('Latest warnings', absence(events, 'events') ?? (warnings.length === 0 ? empty('No warnings in the last hour.') : h('ul', { class: 'lines' }, warnings.map((event) =>
         h('li', { key: event.metadata.uid }, h('span', null, h('b', null, event.reason), ` ${event.involvedObject.kind ?? ''} ${event.involvedObject.name ?? ''}`, where(event.involvedObject.namespace), h('small', null, event.message)), h('time', null, age(new Date(eventMs(event)).toISOString(), now)))))))),
-    h(OtherTroubles, { namespace, ofPods: new Set(troubles?.values()) }),
     nodes.refused === undefined ? h(Peers, {}) : undefined)
 }

@@ -2,12 +2,11 @@
 // list for those who read instead of look. What it shows is asked for every two seconds while the page is seen.
 import { h } from 'preact'
 import type { JSX } from 'preact'
-import { useEffect, useState } from 'preact/hooks'
-import { read } from '../api.ts'
 import { hasMajority } from '../health.ts'
 import type { Tone } from '../health.ts'
 import type { PeersView } from '../objects.ts'
-import { badge, card, empty, wordsOf } from '../parts/pieces.ts'
+import { badge, card, empty } from '../parts/pieces.ts'
+import { type Polled, usePolled } from '../parts/polled.ts'
 
 const askEveryMs = 2_000
 /** Above this many peers only broken links are drawn. */
@@ -16,28 +15,7 @@ const linksFor = 24
 const pairsOpen = 6
 const slowKinds = ['relay', 'tcp', 'relay-tcp']
 
-interface Seen {
-  readonly view: PeersView | undefined
-  readonly trouble: string
-}
-
-export function usePeers(): Seen {
-  const [seen, see] = useState<Seen>({ view: undefined, trouble: '' })
-  useEffect(() => {
-    const stop = new AbortController()
-    const look = (): void => {
-      if (document.hidden) return
-      read<PeersView>('/shoal/peers', stop.signal).then((view) => see({ view, trouble: '' }), (error: unknown) => { if (!stop.signal.aborted) see((old) => ({ view: old.view, trouble: wordsOf(error) })) })
-    }
-    look()
-    const timer = setInterval(look, askEveryMs)
-    return () => {
-      stop.abort()
-      clearInterval(timer)
-    }
-  }, [])
-  return seen
-}
+export const usePeers = (): Polled<PeersView> => usePolled('/shoal/peers', askEveryMs)
 
 type Peer = PeersView['peers'][number]
 
@@ -69,7 +47,7 @@ function Ring({ view }: { readonly view: PeersView }): JSX.Element {
   const dot = peers.length > 40 ? 6 : peers.length > 12 ? 12 : 22
   return h('svg', { class: 'ring', viewBox: '-250 -165 500 345', role: 'img', 'aria-label': `${peers.length} nodes, leader ${view.leader === '' ? 'unknown' : view.leader}, ${broken.size} broken links` },
     lines,
-    places.map(({ peer, x, y }) => h('g', { class: `node ${toneOf(peer)} ${peer.role}`, transform: `translate(${x.toFixed(1)} ${y.toFixed(1)})` },
+    places.map(({ peer, x, y }) => h('g', { class: `peer ${toneOf(peer)} ${peer.role}`, transform: `translate(${x.toFixed(1)} ${y.toFixed(1)})` },
       h('title', null, `${peer.name}: ${peer.role}, ${peer.state}`),
       peer.role === 'leader' ? h('circle', { r: dot + 7, class: 'halo' }) : undefined,
       h('circle', { r: dot, class: 'dot' }),

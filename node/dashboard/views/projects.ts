@@ -1,6 +1,7 @@
-// The projects of `shoal deploy`, and the page of each: its services, hosts, volumes and history.
+// The projects of `shoal deploy`, and the page of each: its services, hosts, volumes, backups, logs and history.
 import { h } from 'preact'
 import type { ComponentChild, JSX } from 'preact'
+import { useState } from 'preact/hooks'
 import { managerLabel, originText, parseRecord, recordName, serviceLabel, shortImage, stoppedKey } from '../shared.ts'
 import type { RevisionSummary } from '../../objects/pods/project-record.ts'
 import { send } from '../api.ts'
@@ -10,9 +11,12 @@ import { claimHealth, dateText, progressOf, workloadHealth } from '../health.ts'
 import type { Health } from '../health.ts'
 import { namespaceNow } from '../namespace.ts'
 import { kinds, pageOf, pathOf, selectedPath } from '../objects.ts'
-import type { Claim, Item, Kind, Workload } from '../objects.ts'
+import type { Claim, Item, Kind, Pod, Workload } from '../objects.ts'
 import { ask } from '../parts/asking.ts'
 import { absence, badge, card, empty, link } from '../parts/pieces.ts'
+import { backupsOfProject, useProtection } from '../parts/backups.ts'
+import { LogTogether } from './log.ts'
+import { logHistory } from './pod.ts'
 import { siteLine } from './sites.ts'
 import { Traffic } from './traffic.ts'
 
@@ -113,8 +117,22 @@ function revisionLine(
   )
 }
 
+/** Nothing is read until the user asks, since each followed Pod takes a connection. */
+function Logs({ name }: ProjectProps): JSX.Element {
+  const [shown, show] = useState('')
+  const pods = useCollection<Pod>(pathOf(kinds.pods, name))
+  const live = pods.items.length === 0 ? empty('No Pod is running.') : h(LogTogether, { pods: pods.items, name })
+  const button = (title: string): JSX.Element =>
+    h('button', { class: 'small state', 'aria-pressed': shown === title, onClick: () => show(title) }, title)
+  const text =
+    shown === 'Follow' ? (absence(pods, 'Pods') ?? live) : logHistory({ namespace: name, name, selection: {} })
+  const buttons = h('div', { class: 'states' }, button('Follow'), button('Log history'))
+  return card('Logs', buttons, shown !== '' && h('div', { class: 'project-log' }, text))
+}
+
 function Project({ name }: ProjectProps): JSX.Element {
   const { services, missing } = useServices(name)
+  const protection = useProtection()
   const claims = useCollection<Claim>(pathOf(kinds.claims, name))
   const sites = useExplained(name, ({ sitesIn }, world) => sitesIn(world.surveying([name])))
   const stored = useCollection<Item & { readonly data?: Record<string, string> }>(
@@ -133,6 +151,8 @@ function Project({ name }: ProjectProps): JSX.Element {
     h('header', { class: 'top' }, h('h1', null, name, h('small', null, `Project${origin}`))),
     card('Services', missing ?? lines(services.map(serviceLine), 'No service is deployed.')),
     h('div', { class: 'two' }, hosts, volumes),
+    backupsOfProject(protection, name),
+    h(Logs, { name }),
     (sites ?? []).length > 0 && h(Traffic, { namespace: name }),
     card('History', absence(stored, 'the history') ?? lines(history, noHistory)),
   )

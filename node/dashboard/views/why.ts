@@ -18,7 +18,7 @@ export function pageAbout({ kind: { root, resource }, namespace, name }: Subject
 }
 
 /** Text in which what stands between backquotes is to be typed. */
-const withCode = (text: string): readonly ComponentChild[] =>
+export const withCode = (text: string): readonly ComponentChild[] =>
   text.split('`').map((part, at) => (at % 2 === 0 ? part : h('code', null, part)))
 
 function nextLink(answer: Answer): JSX.Element {

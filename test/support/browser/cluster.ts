@@ -12,6 +12,7 @@ import type { JsonObject } from '../../../node/objects/json.ts'
 import { createPrivateKeyPem } from '../../../node/identity/ca.ts'
 import { createCsr, issueCertificate } from '../../../node/identity/certificates.ts'
 import { recordConfigMap } from '../../../node/acme/model/records.ts'
+import { readProtection } from '../../../node/notify/protection.ts'
 import { ApiFixture } from '../api/api-fixture.ts'
 import { SpdyStandIn } from '../api/spdy-stand-in.ts'
 import { countResponse, minuteMs, noCounts } from '../../../node/ingress/model/traffic/counts.ts'
@@ -104,7 +105,8 @@ export class BrowserCluster {
     let endpoint: KubeletEndpoint | undefined
     const logs = new Set<ServerResponse>()
     const past: { uid: string } = { uid: '' }
-    const api = await ApiFixture.start({ endpoint: () => endpoint }, undefined, { '/shoal/peers': peers, '/shoal/autoscalers': () => pastOf(past.uid) })
+    const protection = (): JsonObject => JSON.parse(JSON.stringify(readProtection(api.server.storage.store, { nowMs: Date.now(), deliveries: [], credentials: [] })))
+    const api = await ApiFixture.start({ endpoint: () => endpoint }, undefined, { '/shoal/protection': protection, '/shoal/peers': peers, '/shoal/autoscalers': () => pastOf(past.uid) })
     const serving = await api.serving()
     const measured = async (): Promise<{ readonly summary: object; readonly past: object }> => use(await api.transport().send({ method: 'GET', path: '/api/v1/pods' }) as unknown as PodNames)
     const kubelet = createServer({ cert: serving.certificate, key: serving.privateKey }, (request, response) => {

@@ -1,0 +1,103 @@
+// The top of the overview, which answers an owner's three questions: do the sites work, is the data backed up, and what
+// needs attention.
+import { h, Fragment, type JSX } from 'preact'
+import type { Advice } from '../../base/findings/protection.ts'
+import type { Answer } from '../../why/answer.ts'
+import type { Site } from '../../why/sites.ts'
+import { send } from '../api.ts'
+import { useExplained } from '../explained.ts'
+import type { Health } from '../health.ts'
+import { attempt } from '../parts/asking.ts'
+import { badge, card, empty, firstLines, link, where } from '../parts/pieces.ts'
+import { dismissal, isWell, rootCause, severityOf } from '../shared.ts'
+import { backupHealth, backupsOfAll, projectsIn, useProtection } from '../parts/backups.ts'
+import { pageAbout, withCode } from './why.ts'
+
+const shownProblems = 8
+const unknown: Health = { tone: 'idle', word: 'Unknown' }
+const none: Health = { tone: 'idle', word: 'None' }
+
+function sitesHealth(sites: readonly Site[]): Health {
+  const failing = sites.filter(({ causes }) => severityOf(causes) === 'broken').length
+  if (failing > 0) return { tone: 'bad', word: `${failing} failing` }
+  if (!sites.every(isWell)) return { tone: 'busy', word: `${sites.filter(isWell).length} of ${sites.length}` }
+  return sites.length === 0 ? none : { tone: 'good', word: `${sites.length} served` }
+}
+
+function dataHealth(projects: readonly Health[]): Health {
+  const words = [
+    ['bad', 'at risk'],
+    ['busy', 'waiting'],
+    ['good', 'current'],
+  ] as const
+  for (const [tone, word] of words) {
+    const count = projects.filter((health) => health.tone === tone).length
+    if (count > 0) return { tone, word: `${count} ${word}` }
+  }
+  return none
+}
+
+function toDoHealth(problems: number, advice: number): Health {
+  if (problems + advice === 0) return { tone: 'good', word: 'Nothing' }
+  return { tone: problems > 0 ? 'bad' : 'busy', word: `${problems + advice} open` }
+}
+
+function problemLine({ subject, causes }: Answer): JSX.Element {
+  const { cause, remedy = '' } = rootCause(causes) ?? {}
+  const title = [link(pageAbout(subject), subject.name), where(subject.namespace, subject.kind.kind)]
+  const text = h('span', null, title, h('small', { class: 'trouble' }, cause), h('small', null, withCode(remedy)))
+  return h('li', { key: pageAbout(subject) }, text)
+}
+
+function adviceLine(advice: Advice, refresh: () => void): JSX.Element {
+  const { id, cause, remedy } = advice
+  const dismiss = async (): Promise<string> => {
+    const { method, path, query, body, contentType } = dismissal(advice)
+    await send(method, `${path}?${String(new URLSearchParams(query))}`, body, contentType)
+    refresh()
+    return `Dismissed. To show it again: shoal dismiss ${id} --undo`
+  }
+  const button = { class: 'small', 'aria-label': `Dismiss ${id}`, onClick: () => attempt(dismiss) }
+  return h(
+    'li',
+    { key: id },
+    h('span', null, cause, h('small', null, withCode(remedy))),
+    h('button', button, 'Dismiss'),
+  )
+}
+
+/** `isStale`: the node has no quorum, so it cannot know that anything is well. */
+export function Summary({
+  namespace,
+  isStale,
+}: {
+  readonly namespace: string
+  readonly isStale: boolean
+}): JSX.Element {
+  const protection = useProtection()
+  const found = useExplained(namespace, ({ whyAll, sitesIn }, world) => ({
+    problems: whyAll([namespace], world).filter(({ causes }) => severityOf(causes) !== 'waiting'),
+    sites: sitesIn(world.surveying([namespace])),
+  }))
+  const problems = found?.problems ?? []
+  const advice = protection.view?.advice.filter((one) => namespace === '' || one.namespace === namespace) ?? []
+  const backups = projectsIn(protection, namespace).map(({ data }) => backupHealth(data))
+  const knowsBackups = protection.view !== undefined && protection.trouble === ''
+
+  const tile = (title: JSX.Element | string, health = unknown): JSX.Element =>
+    h('div', { class: 'card tally' }, h('h2', null, title), badge(isStale && health.tone === 'good' ? unknown : health))
+  const tiles = [
+    tile(link('/sites', 'Sites'), found && sitesHealth(found.sites)),
+    tile('Backups', knowsBackups ? dataHealth(backups) : unknown),
+    tile('To do', found && toDoHealth(problems.length, advice.length)),
+  ]
+  const lines = [...problems.map(problemLine), ...advice.map((one) => adviceLine(one, protection.refresh))]
+  const nothing = isStale ? 'Nothing was known when the quorum was lost.' : 'Nothing needs your attention.'
+  const toDo = card('To do', firstLines(lines, shownProblems) ?? empty(found === undefined ? 'Checking …' : nothing))
+  return h(
+    Fragment,
+    null,
+    h('section', { class: 'tallies', 'aria-label': 'Summary' }, tiles),
+    h('div', { class: 'summary' }, backupsOfAll(protection, namespace), toDo),
+  )
+}
