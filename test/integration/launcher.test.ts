@@ -84,6 +84,14 @@ describe('the launcher', () => {
     )
   })
 
+  it("runs an npm whose modules only the distribution's Node finds", async () => {
+    put('debian/usr/bin/node', `#!/bin/sh\nNODE_PATH=${clone}/debian exec ${process.execPath} "$@"\n`)
+    put('debian/of-debian.js')
+    put('debian/usr/bin/npm', `${npm}require('of-debian')\n`)
+    put('go')
+    match((await launch()).stdout, /ran/)
+  })
+
   it('ends if npm fails, and tries again the next time', async () => {
     put('fail')
     await rejects(launch(), { code: 3, stdout: '' })
