@@ -43,6 +43,9 @@ await cluster.create('/api/v1/namespaces/default/services', {
 })
 const browser = await startBrowser()
 const { page } = await openPage(browser)
+const data = [{ name: 'photos', kind: 'volume', state: 'scheduled', savedMs: Date.now() - 5 * 3_600_000 }]
+const projects = [{ namespace: 'default', data, restoredMs: Date.now() - 3 * 86_400_000 }]
+await page.route('**/shoal/protection', (route) => route.fulfill({ json: { projects, advice: [], dismissed: [] } }))
 await page.goto(`${cluster.address}#token=${await cluster.token()}`)
 await page.getByRole('navigation', { name: 'Pages' }).waitFor()
 for (const [name, place] of Object.entries(pages)) {

@@ -14,6 +14,8 @@ import { backupHealth, backupsOfAll, projectsIn, useProtection } from '../parts/
 import { pageAbout, withCode } from './why.ts'
 
 const shownProblems = 8
+/** A large cluster may have thousands. */
+const maxProblems = 20
 const unknown: Health = { tone: 'idle', word: 'Unknown' }
 const none: Health = { tone: 'idle', word: 'None' }
 
@@ -91,7 +93,10 @@ export function Summary({
     tile('Backups', knowsBackups ? dataHealth(backups) : unknown),
     tile('To do', found && toDoHealth(problems.length, advice.length)),
   ]
-  const lines = [...problems.map(problemLine), ...advice.map((one) => adviceLine(one, protection.refresh))]
+  const listed = problems.slice(0, maxProblems).map(problemLine)
+  const unlisted = problems.length - listed.length
+  if (unlisted > 0) listed.push(h('li', null, h('span', null, withCode(`\`shoal why\` lists ${unlisted} more.`))))
+  const lines = [...listed, ...advice.map((one) => adviceLine(one, protection.refresh))]
   const nothing = isStale ? 'Nothing was known when the quorum was lost.' : 'Nothing needs your attention.'
   const toDo = card('To do', firstLines(lines, shownProblems) ?? empty(found === undefined ? 'Checking …' : nothing))
   return h(
