@@ -17,6 +17,7 @@ import { LocalInformers } from '../client/local/local-informers.ts'
 import { loneStart } from '../client/local/lone-start.ts'
 import { nodes as nodeType, persistentVolumes, services as serviceType } from '../client/resource-types.ts'
 import { copyWithData } from '../copies/api.ts'
+import { ipv6Relays } from '../edge/ipv6-relay/starter.ts'
 import { type EdgeDeps, openEdge } from '../edge/node-edge.ts'
 import { ingressPorts } from '../ingress/port-claims.ts'
 import { trafficOnDemand } from '../ingress/proxy/traffic/on-demand.ts'
@@ -340,6 +341,7 @@ export async function runMachine(
   })
   avoidOomKiller()
   await run(kubelet)
+  await run(ipv6Relays({ ...networkDeps, runtime }, name))
   await run(copying)
   await run(programs)
   await run(vote)

@@ -36,6 +36,7 @@ const deployScript = { deploy: 'node/start.ts' } as const
 const modules = {
   start: 'node/start.ts',
   probe: 'node/network/probe/entry.ts',
+  relay: 'node/edge/ipv6-relay/entry.ts',
   passwords: 'node/ingress/proxy/annotated/password-worker.ts',
   proxy: 'node/ingress/proxy/threads/worker.ts',
 } as const
@@ -48,6 +49,7 @@ const threads = {
   [scripts['peer-thread']]: 'peer-thread.cjs',
   [scripts['log-writer']]: 'log-writer.cjs',
   [scripts.edge]: 'edge.cjs',
+  [modules.relay]: 'relay.js',
   [modules.passwords]: 'passwords.js',
   [modules.proxy]: 'proxy.js',
 }

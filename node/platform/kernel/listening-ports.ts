@@ -37,16 +37,23 @@ export function listeningIn(table: string, protocol: keyof typeof waiting): read
   return socketsIn(table, protocol).map(({ port }) => port)
 }
 
-async function readTables<T>(parse: (table: string, protocol: keyof typeof waiting) => readonly T[]): Promise<T[]> {
+async function readTables<T>(
+  parse: (table: string, protocol: keyof typeof waiting) => readonly T[],
+  folder = '/proc/net',
+): Promise<T[]> {
   // Without IPv6 its tables are missing.
   const read = async (protocol: keyof typeof waiting, suffix: string): Promise<readonly T[]> =>
-    parse(await readFile(`/proc/net/${protocol}${suffix}`, 'latin1').catch(ifMissing('')), protocol)
+    parse(await readFile(`${folder}/${protocol}${suffix}`, 'latin1').catch(ifMissing('')), protocol)
   const found = await Promise.all([read('tcp', ''), read('tcp', '6'), read('udp', ''), read('udp', '6')])
   return found.flat()
 }
 
 /** Those of this machine, at any of its addresses. */
 export const listeningPorts = async (): Promise<ReadonlySet<string>> => new Set(await readTables(listeningIn))
+
+/** The sockets in the network namespace of a process. */
+export const socketsOf = (pid: number | 'self'): Promise<readonly ListeningSocket[]> =>
+  readTables(socketsIn, `/proc/${pid}/net`)
 
 /** The sockets at these ports, each with whether the process `pid` has it open. This costs more. */
 export async function socketsAt(

@@ -29,3 +29,15 @@ export function onOwnMachine(script: string): unknown {
   })
   return JSON.parse(stdout || JSON.stringify(stderr))
 }
+
+/** A part of a script that adds a Pod at 10.244.1.9 and fd00::9. `pod` is its process; `inPod` starts a command there. */
+export const withPod = `
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+const pod = spawn('unshare', ['--net', 'sh', '-c', 'echo; exec sleep infinity'])
+await once(pod.stdout, 'data')
+const inPod = (...words) => spawn('nsenter', ['-t', String(pod.pid), '-n', ...words], { stdio: ['ignore', 'pipe', 'inherit'] })
+sh('ip link add pod master shoal0 up type veth peer name eth0 netns ' + pod.pid + '; ip addr add fd00::1/64 dev shoal0 nodad')
+await once(inPod('sh', '-c', \`ip link set lo up; ip link set eth0 up; ip addr add 10.244.1.9/24 dev eth0
+  ip addr add fd00::9/64 dev eth0 nodad; ip route add default via 10.244.1.1\`), 'exit')
+`

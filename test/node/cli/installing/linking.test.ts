@@ -57,6 +57,7 @@ describe('cli / installing / linking', () => {
       'node/store/log/log-writer.ts',
       'node/edge/entry.ts',
       'node/network/probe/entry.ts',
+      'node/edge/ipv6-relay/entry.ts',
       'node/ingress/proxy/annotated/password-worker.ts',
       'node/ingress/proxy/threads/worker.ts',
     ])
