@@ -4,6 +4,7 @@ import { together } from '../client/informer.ts'
 import type { IngressDeps } from '../ingress/proxy/ingress.ts'
 import type { FollowedZone } from '../network/dns/followed-zone.ts'
 import type { EdgeProcess } from '../network/edge-process.ts'
+import { dnsServerPort } from '../objects/services/fixed-addresses.ts'
 import type { Program } from '../platform/detached/program.ts'
 import { currentPid, edgeDirectory } from './files.ts'
 import type { EdgeSettings } from './messages.ts'
@@ -17,7 +18,7 @@ export async function openEdge(
   deps: EdgeDeps,
   settings: Omit<EdgeSettings, 'directory' | 'dnsPort'>,
 ): Promise<EdgeProcess> {
-  const program = await edgeProgram({ directory: edgeDirectory, ...settings, dnsPort: 53 })
+  const program = await edgeProgram({ directory: edgeDirectory, ...settings, dnsPort: dnsServerPort })
   return new NodeEdge(deps, settings.nodeName, program)
 }
 

@@ -128,8 +128,14 @@ export const dnsAliasesMost = 8
 export const dnsUpstreamsFreshMs = 10_000
 /** How long one upstream resolver may take before the next is asked. */
 export const dnsForwardTimeoutMs = 2_000
+/** The same for one that was silent lately while a later one answered. */
+export const dnsSilentTimeoutMs = 200
+/** After this time such a resolver gets the full timeout again. */
+export const dnsSilentKeptMs = 30_000
 /** How often a DNS server that is replaced looks whether its forwarded questions are answered. */
 export const dnsDrainPollMs = 5
+/** How often an upgrade from 0.2.0 looks whether the new DNS server listens. */
+export const dnsMovePollMs = 100
 /** Answers that the DNS server keeps encoded until something changes; at one more it forgets them all. */
 export const dnsRememberedAnswers = 4_096
 /** Longer questions are answered anew each time. */

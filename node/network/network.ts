@@ -3,7 +3,7 @@
 import { dirname, resolve } from 'node:path'
 import { required } from '../../protocol/base/assert.ts'
 import { BackOff, shortBackOff } from '../base/back-off.ts'
-import type { Clock, Timer } from '../base/clock.ts'
+import { type Clock, delay, type Timer } from '../base/clock.ts'
 import type { PortRange } from '../base/cluster-network.ts'
 import { broken, onNodes, type ReportedFinding } from '../base/findings/finding.ts'
 import type { Startable } from '../base/lifecycle.ts'
@@ -17,6 +17,7 @@ import { slicesByService } from '../client/slices-by-service.ts'
 import { listeningPorts, socketsAt } from '../platform/kernel/listening-ports.ts'
 import { ClientAddresses } from './clients/keeper.ts'
 import { FollowedZone } from './dns/followed-zone.ts'
+import { isAtFormerPort } from './dns/port.ts'
 import { fencedPods } from '../objects/pods/fence.ts'
 import { familyOf, podNetworkIpv6 } from '../objects/services/ip-families.ts'
 import { serviceNetworkIpv6 } from '../objects/services/service-ranges.ts'
@@ -26,7 +27,7 @@ import { probeFailed } from './errors.ts'
 import { findings, isTaken, waysFrom } from './examination.ts'
 import { hasIpv6 } from './ipv6.ts'
 import { addDnsAddress, keepKernel } from './kernel/reconcile.ts'
-import { retryDelayMs } from './limits.ts'
+import { dnsMovePollMs, retryDelayMs } from './limits.ts'
 import type { OverlayBackend } from './overlay/backend.ts'
 import { outsideInterface } from './overlay/outside.ts'
 import { Overlay } from './overlay/overlay.ts'
@@ -171,9 +172,11 @@ export class Network implements Startable {
   async #startServices(outside: string): Promise<void> {
     const { clusterCidr, serviceCidr, dnsAddress } = this.#options
     const families = this.#overlay.podCidrs().map((podCidr) => ({ family: familyOf(podCidr), podCidr, outside, ...(familyOf(podCidr) === 'IPv4' ? { clusterCidr, serviceCidr, dnsAddress } : { clusterCidr: podNetworkIpv6, serviceCidr: serviceNetworkIpv6 }) }))
-    const driver = new NftDriver(families, this.#deps.logger)
-    this.#driver = driver
     const flows = new FlowsDriver(families.map(({ clusterCidr }) => clusterCidr), this.#deps.logger)
+    // A resolver that keeps its socket, as nginx does, would stay with port 53 if it has asked while no rule was there.
+    const dns = { address: dnsAddress, protocol: 'udp', port: 53 } as const
+    const driver = new NftDriver(families, this.#deps.logger, () => flows.purge([{ kind: 'frontend', frontend: dns, backend: dns }]))
+    this.#driver = driver
     const peerPorts = new PeerPorts({
       ...this.#deps,
       listeningPorts,
@@ -184,6 +187,9 @@ export class Network implements Startable {
     // Before the proxy starts, which waits for all first lists: a partial zone must not replace the last daemon's.
     const zone = new FollowedZone(this.#deps, this.#options.nodeName)
     this.#zone = zone
+    const edge = required(this.#edge, 'the supervisor of the edge process')
+    await this.#moveDns(edge, zone)
+    if (this.#stopped) return
     this.#proxy = new Proxy({ ...this.#deps, driver, flows, peerPorts }, this.#options.nodeName)
     for (const begun of this.#proxyWaiters.splice(0)) begun()
     this.#endings.push(onRulesetChange(this.#deps, () => this.#checkRules()))
@@ -199,7 +205,6 @@ export class Network implements Startable {
     const networks = families.flatMap(({ family, clusterCidr }) => [clusterCidr, ...this.#backend.networks ?? []].filter((network) => familyOf(network) === family))
     // After the proxy: the kernel has the settings of conntrack once a rule asks for connections.
     this.#endings.push(keepKernel(this.#deps, { dnsAddress, networks }))
-    const edge = required(this.#edge, 'the supervisor of the edge process')
     this.#endings.push(edge.serveZone(zone))
     if (!this.#options.entrances) {
       // It may have been trusted before.
@@ -211,6 +216,19 @@ export class Network implements Startable {
     if (this.#stopped) return
     this.#entrances = new Entrances(this.#deps, routing(), this.#options.nodeName, outside, families.map(({ family }) => family))
     await this.#entrances.start()
+  }
+
+  /** Keeps the rules of 0.2.0 until the new DNS server listens. The old one serves until Ingress is handed over, after the new rules. */
+  async #moveDns(edge: EdgeProcess, zone: FollowedZone): Promise<void> {
+    const { dnsAddress } = this.#options
+    if (!await isAtFormerPort(dnsAddress)) return
+    await this.#deps.informers.whenSynced()
+    const stopServing = edge.serveZone(zone)
+    try {
+      while (!this.#stopped && await isAtFormerPort(dnsAddress)) await delay(this.#deps.clock, dnsMovePollMs)
+    } finally {
+      stopServing()
+    }
   }
 
   #checkRules(): void {

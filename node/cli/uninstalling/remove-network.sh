@@ -6,7 +6,7 @@ set -eu
 
 own_rules=$(for family in ip ip6; do nft --terse list table $family shoal 2> /dev/null || true; done)
 pod_ranges=$(echo "$own_rules" | sed -nE 's/.* daddr != (\S+) oifname .* masquerade$/\1/p')
-dns_addresses=$(echo "$own_rules" | sed -nE 's/.* daddr (\S+) .*dport != 53 .*/\1/p')
+dns_addresses=$(echo "$own_rules" | sed -nE 's/.* daddr (\S+) .*dport != (53|7453) .*/\1/p')
 # The tunnel's ranges have such routes (`refusalMetric`). A default route with that metric is somebody else's.
 guarded_ranges=$(for family in -4 -6; do ip $family route show type unreachable metric 4096; done | awk '$2 ~ "/" { print $2 }')
 

@@ -1,5 +1,6 @@
 // What a Pod's resolver is told, and the lines of its /etc/hosts (Kubernetes documentation, DNS for Services and Pods;
 // Adding entries to Pod /etc/hosts). Pure.
+import { hasDockerDefaults } from '../../objects/docker/annotations.ts'
 import type { Pod } from '../../objects/generated/core-v1.ts'
 import { specOf } from '../view.ts'
 
@@ -45,7 +46,9 @@ function byPolicy(pod: Pod, context: DnsContext): ResolverConfig {
   if (!cluster) return context.machine
   const { namespace = 'default' } = pod.metadata
   const searches = [`${namespace}.svc.${context.clusterDomain}`, `svc.${context.clusterDomain}`, context.clusterDomain]
-  return { servers: context.clusterDns, searches: [...searches, ...context.machine.searches], options: ['ndots:5'] }
+  // With Kubernetes' 5, a wildcard record in one of the machine's search domains answers for almost every name.
+  const asMachine = context.machine.options.findLast((option) => /^ndots:[1-9]/.test(option)) ?? 'ndots:1'
+  return { servers: context.clusterDns, searches: [...searches, ...context.machine.searches], options: [hasDockerDefaults(pod) ? asMachine : 'ndots:5'] }
 }
 
 /** The Pod's /etc/resolv.conf by its policy and its own additions. */

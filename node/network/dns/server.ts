@@ -15,7 +15,7 @@ import { Listeners } from '../listeners.ts'
 import { dnsAnswers } from '../metrics.ts'
 import { answerShortName } from './short-names.ts'
 import { shortened } from './shortened.ts'
-import { DnsUpstreams } from './upstreams.ts'
+import { codeMask, DnsUpstreams } from './upstreams.ts'
 import { answer, type DnsRecord, type ZoneAnswer, type ZoneView } from './zone.ts'
 
 export interface DnsDeps {
@@ -39,8 +39,6 @@ export interface DnsOptions {
 
 const authoritative = packet.AUTHORITATIVE_ANSWER | packet.RECURSION_AVAILABLE
 const nameError = 3
-/** The lowest bits of the flags. */
-const codeMask = 0xf
 const dnsPort = 53
 const serverFailure = 2
 /** A message begins with its id (RFC 1035, 4.1.1). */
@@ -197,7 +195,7 @@ export class DnsServer {
     const { domain } = this.#deps.view()
     if (question.type === 'SOA' && question.name.toLowerCase() === domain) return send(this.#remembered(message, encode(query, authoritative, [this.#authority()]), []))
     const result = answer(this.#deps.view(), { name: question.name, type: question.type })
-    const short = result.kind === 'outside' ? answerShortName(this.#deps.view(), question, client) : undefined
+    const short = result.kind === 'outside' ? answerShortName(this.#deps.view(), question, client, client === this.#options.address) : undefined
     // It depends on who asks, so it is not remembered.
     if (short !== undefined) return void this.#follow(query, question.type, short, isLongFine).then(send).catch(failed)
     if (aliasIn(result, question.type) !== undefined) return void this.#follow(query, question.type, result, isLongFine).then(send).catch(failed)

@@ -1,11 +1,11 @@
 // Asks the resolvers of this machine for names outside the cluster. Which they are is looked up again now and then, since machines
-// change their networks; the one that answered last is asked first, so that a dead one costs one question its time and not all.
+// change their networks; like glibc, it always asks them in their order: the first may be the only one that knows the LAN's names.
 // It answers nothing itself.
 import { createSocket } from 'node:dgram'
 import { connect } from 'node:net'
 import packet from 'dns-packet'
 import type { Clock } from '../../base/clock.ts'
-import { dnsForwardsInFlight, dnsForwardTimeoutMs, dnsUpstreamsFreshMs } from '../limits.ts'
+import { dnsForwardsInFlight, dnsForwardTimeoutMs, dnsSilentKeptMs, dnsSilentTimeoutMs, dnsUpstreamsFreshMs } from '../limits.ts'
 
 export interface UpstreamsOptions {
   /** Addresses of the resolvers, as they are now. */
@@ -15,12 +15,17 @@ export interface UpstreamsOptions {
 
 /** The flags of a message, behind its id (RFC 1035, 4.1.1). */
 const flagsAt = 2
+/** The lowest bits of the flags. */
+export const codeMask = 0xf
+/** SERVFAIL, NOTIMP and REFUSED say nothing about the name, so the next resolver is asked. */
+const failureCodes: ReadonlySet<number> = new Set([2, 4, 5])
 
 export class DnsUpstreams {
   readonly #clock: Clock
   readonly #options: UpstreamsOptions
   #known: { readonly addresses: readonly string[]; readonly readMs: number } | undefined
-  #answered: string | undefined
+  /** Until when each resolver gets the short timeout, so that a dead one does not cost every question the full one. */
+  readonly #silentUntilMs = new Map<string, number>()
   #underWay = 0
 
   constructor(clock: Clock, options: UpstreamsOptions) {
@@ -33,34 +38,51 @@ export class DnsUpstreams {
     return this.#underWay === 0
   }
 
-  /** The first answer, or undefined. `isLongFine`: the asker takes more than fits into a packet. */
+  /** The first answer, else the last failure, or undefined. `isLongFine`: the asker takes more than fits into a packet. */
   async ask(message: Buffer, isLongFine: boolean): Promise<Buffer | undefined> {
     if (this.#underWay >= dnsForwardsInFlight) return undefined
     this.#underWay++
     try {
-      for (const address of this.#inOrder()) {
-        const reply = await overUdp(address, this.#options.port, message)
-        if (reply === undefined) continue
-        this.#answered = address
-        const isCut = (reply.readUInt16BE(flagsAt) & packet.TRUNCATED_RESPONSE) !== 0
-        return isCut && isLongFine ? (await overTcp(address, this.#options.port, message)) ?? reply : reply
-      }
-      return undefined
+      return await this.#askInOrder(message, isLongFine)
     } finally {
       this.#underWay--
     }
   }
 
+  async #askInOrder(message: Buffer, isLongFine: boolean): Promise<Buffer | undefined> {
+    const { port } = this.#options
+    const newlySilent: string[] = []
+    let failure: Buffer | undefined
+    for (const address of this.#inOrder()) {
+      const wasSilent = this.#clock.bootMs() < (this.#silentUntilMs.get(address) ?? 0)
+      const reply = await overUdp(address, port, message, wasSilent ? dnsSilentTimeoutMs : dnsForwardTimeoutMs)
+      if (reply === undefined) {
+        if (!wasSilent) newlySilent.push(address)
+        continue
+      }
+      this.#silentUntilMs.delete(address)
+      const flags = reply.readUInt16BE(flagsAt)
+      if (failureCodes.has(flags & codeMask)) {
+        failure = reply
+        continue
+      }
+      for (const silent of newlySilent) this.#silentUntilMs.set(silent, this.#clock.bootMs() + dnsSilentKeptMs)
+      const isCut = (flags & packet.TRUNCATED_RESPONSE) !== 0
+      return isCut && isLongFine ? (await overTcp(address, port, message)) ?? reply : reply
+    }
+    // A slow resolver is better than none.
+    if (failure === undefined) this.#silentUntilMs.clear()
+    return failure
+  }
+
   #inOrder(): readonly string[] {
     const nowMs = this.#clock.bootMs()
     if (this.#known === undefined || nowMs - this.#known.readMs > dnsUpstreamsFreshMs) this.#known = { addresses: this.#options.read(), readMs: nowMs }
-    const { addresses } = this.#known
-    const first = addresses.filter((address) => address === this.#answered)
-    return [...first, ...addresses.filter((address) => address !== this.#answered)]
+    return this.#known.addresses
   }
 }
 
-function overUdp(address: string, port: number, message: Buffer): Promise<Buffer | undefined> {
+function overUdp(address: string, port: number, message: Buffer, timeoutMs: number): Promise<Buffer | undefined> {
   return new Promise((resolve) => {
     const socket = createSocket(address.includes(':') ? 'udp6' : 'udp4')
     const finish = (reply: Buffer | undefined): void => {
@@ -68,7 +90,7 @@ function overUdp(address: string, port: number, message: Buffer): Promise<Buffer
       socket.close()
       resolve(reply)
     }
-    const timer = setTimeout(() => finish(undefined), dnsForwardTimeoutMs)
+    const timer = setTimeout(() => finish(undefined), timeoutMs)
     socket.once('error', () => finish(undefined))
     socket.on('message', (reply) => {
       // Only the answer to this very question: same id.

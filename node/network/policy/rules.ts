@@ -2,6 +2,7 @@
 // text. What Pods of one machine say to each other is bridged and not routed; a table of the bridge therefore hands it to the router,
 // both ways, where one of them is isolated. Answers pass by their connection. What the machine itself sends is never looked at.
 // Source: nft(8); Kubernetes documentation, "Network Policies": traffic of a Pod's own node is always allowed.
+import { dnsServerPort } from '../../objects/services/fixed-addresses.ts'
 import { familyOf, type Family } from '../../objects/services/ip-families.ts'
 import type { Isolation, Peers, PortRange } from './model.ts'
 import { sourceMatches } from './sources.ts'
@@ -131,7 +132,7 @@ function strictChains(isolated: readonly Isolation[], family: Family): readonly 
   return [`  chain strict_input {
     type filter hook input priority filter; policy accept;
     ct state established,related accept
-    meta l4proto { tcp, udp } th dport 53 accept
+    ct status dnat meta l4proto { tcp, udp } th dport ${dnsServerPort} accept
     ${fromThem} meta l4proto != 58 drop
   }
   chain strict_forward {

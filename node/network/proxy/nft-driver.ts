@@ -29,6 +29,7 @@ export class NftDriver {
   readonly #contexts: readonly RulesContext[]
   readonly #logger: Logger
   readonly #firewall: Firewall
+  readonly #onWholeLoad: (() => void) | undefined
   #inForce: InForce | undefined
   /** Somebody removed what was in force. */
   #isGone = false
@@ -43,7 +44,8 @@ export class NftDriver {
   #listens = true
 
   /** `contexts`: one for each family of addresses that this machine has. */
-  constructor(contexts: readonly (RulesContext & OpeningContext)[], logger: Logger) {
+  constructor(contexts: readonly (RulesContext & OpeningContext)[], logger: Logger, onWholeLoad?: () => void) {
+    this.#onWholeLoad = onWholeLoad
     this.#contexts = contexts
     this.#logger = logger
     this.#firewall = new Firewall(contexts, logger)
@@ -91,6 +93,7 @@ export class NftDriver {
     const tables = this.#contexts.map((context) => ({ context: { ...context, seesBridged }, all: elementsOf(whole, fenced, context.family, own) }))
     await replaceTables(tables.map(({ context, all }) => wholeTable(context, all)).join('\n'))
     this.#inForce = { frontends: new Frontends(whole), fenced, own }
+    this.#onWholeLoad?.()
     for (const { context, all } of tables) {
       this.#chains[context.family].clear()
       this.#remember(context.family, all)

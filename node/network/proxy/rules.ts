@@ -6,6 +6,7 @@
 // only, those inside find maps of their own first. Each family of addresses has such a table; their text differs in a few words.
 import { required } from '../../../protocol/base/assert.ts'
 import { fnv32a } from '../../objects/pods/fnv.ts'
+import { dnsServerPort } from '../../objects/services/fixed-addresses.ts'
 import { type Family, familyOf } from '../../objects/services/ip-families.ts'
 import { clientsDevice, marks } from '../clients/rules.ts'
 import { standInRules } from '../clients/stand-in.ts'
@@ -247,8 +248,10 @@ export function wholeTable(context: RulesContext, elements: Elements): string {
   // Other programs' firewalls let Pods through to the DNS address (firewall/plan.ts), where without this all servers of the machine answer.
   // A Pod whose packets come back to its own bridge would be told to send them there itself, past these rules.
   const redirect = context.family === 'IPv4' ? 'icmp type redirect' : 'icmpv6 type nd-redirect'
+  // Queries to the cluster's DNS come before the rules of a published port 53, which match every address of the machine.
+  const toDns = (rule: string): string => (context.dnsAddress === undefined ? '' : `    ${ip} daddr ${context.dnsAddress} meta l4proto { tcp, udp } th dport ${rule}\n`)
   // Only where a connection begins: answers to the machine's own programs come in at this address too, at any port.
-  const onlyNames = context.dnsAddress === undefined ? '' : `    ct state new ${ip} daddr ${context.dnsAddress} meta l4proto { tcp, udp } th dport != 53 goto reject_it\n`
+  const onlyNames = toDns(`!= ${dnsServerPort} ct state new goto reject_it`)
   const frame = `add table ${ip} ${tableName}
 delete table ${ip} ${tableName}
 table ${ip} ${tableName} {
@@ -288,7 +291,7 @@ ${protocols.map((protocol) => `  set node_admitted_${protocol} { type inet_servi
     fib daddr type local ${ip} daddr != ${loopback} meta l4proto . th dport vmap @inside_node_ports
   }
   chain dispatch {
-    ${ip} saddr ${context.podCidr} jump dispatch_inside
+${toDns(`53 dnat to ${context.dnsAddress}:${dnsServerPort}`)}    ${ip} saddr ${context.podCidr} jump dispatch_inside
     fib saddr type local jump dispatch_inside
     ${ip} daddr . meta l4proto . th dport vmap @services
     ${ip} daddr . meta l4proto vmap @every_port
@@ -296,7 +299,7 @@ ${protocols.map((protocol) => `  set node_admitted_${protocol} { type inet_servi
   }
   chain admit {
     type filter hook prerouting priority mangle;
-    ${ip} daddr . meta l4proto . th dport @limited goto admit_limited
+${toDns('53 accept')}    ${ip} daddr . meta l4proto . th dport @limited goto admit_limited
     meta l4proto . th dport @node_limited ct direction original iifname != "lo" fib daddr type local goto admit_on_node
   }
   chain admit_on_node {
@@ -315,7 +318,7 @@ ${protocols.map((protocol) => `    ${ip} daddr . ${protocol} dport . ${ip} saddr
   chain input { type nat hook input priority 100; ${standIn.arriving}; }
   chain output { type nat hook output priority -100; jump dispatch; }
   chain refuse {
-    ${ip} daddr . meta l4proto . th dport @refused goto reject_it
+${toDns(`${dnsServerPort} accept`)}    ${ip} daddr . meta l4proto . th dport @refused goto reject_it
     ${ip} daddr . meta l4proto @refused_addresses goto reject_it
     fib daddr type local meta l4proto . th dport @refused_ports goto reject_it
   }
@@ -335,7 +338,7 @@ ${onlyNames}    ct state new jump refuse
   }
   chain postrouting {
     type nat hook postrouting priority srcnat;
-    oifname "${clientsDevice}" accept
+${toDns(`${dnsServerPort} accept`)}    oifname "${clientsDevice}" accept
     oifname "shoal0" ${standIn.arriving}
     ${standIn.leaving}
     ct status dnat ${ip} saddr ${context.podCidr} ${ip} daddr ${context.podCidr} ${context.seesBridged === true ? `${ip} saddr . ${ip} daddr @selves ` : ''}masquerade

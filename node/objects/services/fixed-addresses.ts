@@ -13,3 +13,6 @@ export const apiAddressOf = (services: string): string => addressAt(services, 1n
 
 /** The address of the cluster's name server: 10.96.0.10 in `10.96.0.0/16`. */
 export const dnsAddressOf = (services: string): string => addressAt(services, 10n)
+
+/** The proxy leads port 53 of that address here. A socket at 53 would keep other name servers from binding 0.0.0.0. */
+export const dnsServerPort = 7453

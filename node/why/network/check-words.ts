@@ -16,7 +16,12 @@ export function podNetworkProblems(check: PodNetworkCheck): readonly ReportedFin
     )
   }
   if (!check.dns)
-    add('pod-dns-failed', [], 'cannot resolve names', "Check that node's firewall for rules that drop UDP port 53.")
+    add(
+      'pod-dns-failed',
+      [],
+      'cannot resolve names',
+      "Check that node's firewall for rules that drop UDP port 53 or 7453.",
+    )
   if (!check.service)
     add('pod-service-failed', [], 'cannot reach the Service "kubernetes"', "Check the firewalls for the API's port.")
   if (unreached.length > 0)

@@ -11,6 +11,11 @@ import { firstReleasedCommit, releasedCommit } from '../../runner/commits.ts'
 
 const layout = { name: 'from-releases', up: ['--peers', '1'], homes: [] }
 
+/** Notes in the page /lookups whether each name lookup has succeeded. */
+const lookups = `while sleep 0.1; do
+  nslookup -type=a kubernetes.default.svc.cluster.local > /dev/null && echo found || echo lost
+done > /tmp/lookups`
+
 for (const commit of [firstReleasedCommit, releasedCommit]) {
   describe(`e2e / sites / from the release ${commit}`, function () {
     this.bail(true)
@@ -23,7 +28,7 @@ for (const commit of [firstReleasedCommit, releasedCommit]) {
     /** Deploys a project that answers with its name. */
     async function deploy(name: string, ...ports: readonly string[]): Promise<void> {
       const folder = join(site.folder, name)
-      const command = ['sh', '-c', `printf ${name} > /tmp/name; exec httpd -f -p 8000 -h /tmp`]
+      const command = ['sh', '-c', `printf ${name} > /tmp/name; ${lookups} & exec httpd -f -p 8000 -h /tmp`]
       const project = { services: { web: { image: 'busybox', command, ports } } }
       await mkdir(folder)
       await writeFile(join(folder, 'compose.yaml'), JSON.stringify(project))
@@ -52,6 +57,13 @@ for (const commit of [firstReleasedCommit, releasedCommit]) {
       })
       deepEqual(await containers(), before)
     })
+
+    if (commit === releasedCommit) {
+      it('has answered every name lookup meanwhile', async () => {
+        const outcomes = await (await fetch(`http://${address()}:8080/lookups`)).text()
+        deepEqual(new Set(outcomes.trim().split('\n')), new Set(['found']))
+      })
+    }
 
     it('leaves the ports with their first users when another project publishes them', async () => {
       await underVisitors(() => deploy('newer', `${address()}:8080:8000`, `${address()}:443:8443`))

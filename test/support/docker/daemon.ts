@@ -24,6 +24,7 @@ mount -t tmpfs tmpfs /run
 if [ "$1" = own ]; then
   ip link set lo up
   ip address add ${dockerHostAddress}/32 dev lo
+  ip address add 2001:db8::1/128 dev lo
 fi
 exec dockerd --config-file "$0"`
 

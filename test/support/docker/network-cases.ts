@@ -106,6 +106,25 @@ export const networkCases: Cases = {
     onHost: 'get $HOST:8101; get $HOST:8102; get $HOST:8103; try $HOST:81',
     sees: 'one one two closed',
   },
+  'port-of-dns': {
+    services: {
+      names: { ...serving('names'), ports: ['53:80', { target: 53, published: '53', protocol: 'udp', mode: 'host' }] },
+      app: { ...reporting('get names'), depends_on: ['names'] },
+    },
+    onHost: 'get $HOST:53',
+    sees: 'names names',
+  },
+  'port-over-ipv6': {
+    services: {
+      app: {
+        ...reporting('echo four > /dev/shm/index.html; for port in 80 81; do httpd -p 0.0.0.0:$port -h /dev/shm; done'),
+        ports: ['8113:80', { target: 81, published: '8114', mode: 'host' }],
+      },
+    },
+    onHost: `six=$(ip -6 -o address show scope global | awk -F '[ /]+' '$2 !~ /shoal/ { print $4; exit }')
+      get "[$six]:8113"; get "[$six]:8114"`,
+    sees: 'four four',
+  },
   'port-from-localhost': {
     services: { app: { ...api, ports: ['8104:80'] } },
     onHost: 'get $HOST:8104; try 127.0.0.1:8104',

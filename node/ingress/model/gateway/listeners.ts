@@ -137,14 +137,14 @@ const socketOf = ({ port, protocol }: Listener): string => `${port}/${protocol =
 
 /** Ports of a peer itself, see docs/install.md, and those of its DNS server and its tunnel. */
 const portsOfPeers: ReadonlySet<string> = new Set([
-  '53/tcp',
   '6443/tcp',
   '7447/tcp',
+  '7453/tcp',
   '10250/tcp',
-  '53/udp',
   '7447/udp',
   '7448/udp',
   '7449/udp',
+  '7453/udp',
   '8472/udp',
 ])
 /** Ingress has these for every host, each for one protocol. */

@@ -19,6 +19,11 @@ describe('kubelet / spec / dns', () => {
       servers: ['10.96.0.10'], searches: ['default.svc.cluster.local', 'svc.cluster.local', 'cluster.local', 'office.lan'], options: ['ndots:5'],
     })
   })
+  it("gives a Pod with Docker's defaults the machine's ndots, but never 0, with which musl searches no domain", () => {
+    const pod = { ...makePod(), metadata: { annotations: { 'shoal.dev/docker-defaults': 'true' } } }
+    const given = [[], ['ndots:2'], ['ndots:0']].flatMap((options) => resolverConfig(pod, { ...context, machine: { ...machine, options } }).options)
+    deepEqual(given, ['ndots:1', 'ndots:2', 'ndots:1'])
+  })
   it('asks the machine where the policy or the host network says so', () => {
     deepEqual(resolverConfig(makePod({ dnsPolicy: 'Default' }), context), machine)
     deepEqual(resolverConfig(makePod({ hostNetwork: true, dnsPolicy: 'ClusterFirst' }), context), machine)

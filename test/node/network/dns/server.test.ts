@@ -84,6 +84,8 @@ describe('network / dns / server', () => {
       const { answers } = await ask(query('Web'))
       deepEqual(answers?.map((each) => [each.name, 'data' in each && each.data]), [['Web', '10.96.0.80']])
     }
+    for (const name of ['web.other', 'web.other.svc']) equal((await overUdp(query(name))).answers?.[0]?.name, name)
+    equal((await overUdp(query('other'))).rcode, 'SERVFAIL')
     // Other names are forwarded, and this server has no upstream.
     equal((await overUdp(query('example.web'))).rcode, 'SERVFAIL')
     shortNameClient = ''

@@ -6,6 +6,7 @@ import { once } from 'node:events'
 import { createServer, type Server } from 'node:net'
 import packet from 'dns-packet'
 import { DnsUpstreams } from '../../../../node/network/dns/upstreams.ts'
+import { dnsForwardTimeoutMs } from '../../../../node/network/limits.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 import { reservePort } from '../../../support/network/ports.ts'
 
@@ -39,14 +40,36 @@ describe('network / dns / upstreams', () => {
     tcp = undefined
   })
 
-  it('waits for a silent resolver once, not for every question', async () => {
+  it('waits long for a silent resolver once, not for every question', async () => {
     const first = await resolver(silent, 0, undefined)
     const second = await resolver(speaking, first.port, answerOf('192.0.2.7'))
     const upstreams = new DnsUpstreams(clock, { read: () => [silent, speaking], port: first.port })
     deepEqual(data(await upstreams.ask(question, false)), ['192.0.2.7'])
+    const startMs = performance.now()
     deepEqual(data(await upstreams.ask(question, false)), ['192.0.2.7'])
-    deepEqual([first.asked, second.asked], [1, 2])
+    ok(performance.now() - startMs < dnsForwardTimeoutMs * 0.9)
+    deepEqual([first.asked, second.asked], [2, 2])
   })
+
+  it('takes the answer of the first resolver as soon as that is back', async () => {
+    const { port } = await resolver(speaking, 0, answerOf('192.0.2.7'))
+    const upstreams = new DnsUpstreams(clock, { read: () => [other, speaking], port })
+    deepEqual(data(await upstreams.ask(question, false)), ['192.0.2.7'])
+    await resolver(other, port, answerOf('192.0.2.8'))
+    deepEqual(data(await upstreams.ask(question, false)), ['192.0.2.8'])
+  })
+
+  for (const [name, code] of Object.entries({ SERVFAIL: 2, NXDOMAIN: 3, NOTIMP: 4, REFUSED: 5 })) {
+    const isFinal = name === 'NXDOMAIN'
+    it(`passes ${name} on ${isFinal ? 'at once' : 'only if no other resolver answers'}`, async () => {
+      const [failure, found] = [packet.encode({ type: 'response', id: 9, flags: code }), answerOf('192.0.2.7')]
+      const { port } = await resolver(other, 0, failure)
+      const upstreams = new DnsUpstreams(clock, { read: () => [other, speaking], port })
+      deepEqual(await upstreams.ask(question, false), failure)
+      await resolver(speaking, port, found)
+      deepEqual(await upstreams.ask(question, false), isFinal ? failure : found)
+    })
+  }
 
   it('goes past a resolver to which there is no way, as on a machine without a network', async () => {
     const { port } = await resolver(speaking, 0, answerOf('192.0.2.7'))

@@ -44,7 +44,7 @@ const listen = async (port) => {
   socket.on('message', (text) => heard.push(String(text).trim()))
   return socket
 }
-const names = await listen(53)
+const names = await listen(7453)
 const other = await listen(54)
 for (const time of ['first', 'again']) {
   sh(firewall)

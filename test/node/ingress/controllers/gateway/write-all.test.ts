@@ -96,7 +96,7 @@ describe('ingress / controllers / gateway / write all', () => {
     gateway(
       [
         { name: 'tcp', port: 5000, protocol: 'TCP' },
-        { name: 'dns', port: 53, protocol: 'UDP' },
+        { name: 'dns', port: 7453, protocol: 'UDP' },
       ],
       {},
       'younger',
