@@ -150,7 +150,7 @@ export async function runMember(deps: MemberDeps, options: Settings, address: st
   const farewells = guestFarewells(client, manage)
   const checker = await run(new PodNetworkChecker({ clock, peer, network, nodes: () => access.nodes() }))
   const { dataDirectory } = options
-  const monitor = await run(monitorOf({ store: shown, objects, peer, clock, logger: logger.child('daemon'), dataDirectory, location, network }))
+  const monitor = await run(monitorOf({ store: shown, objects, peer, clock, logger: logger.child('daemon'), dataDirectory, location, network, sites: { client, options } }))
   deliveries = () => monitor.deliveries()
   peer.follow({
     asked: async (from, frame) => tellStatus(status, frame) ?? await checker.answer(from, frame) ?? await monitor.answer(from, frame) ?? farewells(from, frame),

@@ -6,13 +6,14 @@ import type { OptionValues } from '../base/options.ts'
 import { daemonOptions } from '../config/options.ts'
 import { kubeletOptions } from '../kubelet/options.ts'
 import { peerOptions } from '../peer/options.ts'
+import { siteCheckOptions } from '../sites/options.ts'
 import { storeOptions } from '../store/options.ts'
 import { networkOptions, tunnelOptions } from '../tunnel/options.ts'
 import { rebootOptions } from '../upgrade/options.ts'
 
 export const settingSpecs = {
   ...daemonOptions, ...networkOptions, ...tunnelOptions, ...apiServerOptions, ...kubeletOptions, ...storeOptions, ...rebootOptions, listen: peerOptions.listen, maxVoters: peerOptions.voters, zone: peerOptions.zone, featureLevel: peerOptions.featureLevel,
-  holders: peerOptions.holders, holderLostSeconds: peerOptions.holderLostSeconds,
+  holders: peerOptions.holders, holderLostSeconds: peerOptions.holderLostSeconds, ...siteCheckOptions,
 }
 
 export type Settings = OptionValues<typeof settingSpecs>

@@ -9,6 +9,7 @@ import type { Logger } from '../base/logger.ts'
 import type { ControlRoutes } from '../control/control-server.ts'
 import { handling } from '../control/handlers.ts'
 import type { Secret } from '../objects/generated/core-v1.ts'
+import type { JsonObject } from '../objects/json.ts'
 import { DataDirectory } from '../peer/data-directory.ts'
 import { secretsPrefix } from '../peer/keys/secrets-at-rest.ts'
 import type { Peer } from '../peer/peer.ts'
@@ -19,6 +20,7 @@ import { historyFile, jsonIn } from './history-file.ts'
 import { machineChecks } from './machine-checks.ts'
 import { type Receiver, receiverNamespace, receiverPrefix, receiversIn } from './model/receivers.ts'
 import { Monitor } from './monitor.ts'
+import type { SiteCheckParts } from './site-checks.ts'
 import type { SurveyDeps } from './survey.ts'
 import type { ClusterView, MonitorDeps } from './types.ts'
 
@@ -31,6 +33,8 @@ export interface PeerParts extends SurveyDeps {
   readonly dataDirectory: string
   readonly location: { examine(): Promise<{ readonly findings: Findings }> }
   readonly network: { examine(isExamined: (node: string) => boolean): Promise<Findings> }
+  /** Without them, this peer starts no site checks. */
+  readonly sites?: SiteCheckParts
 }
 
 /** A monitor as the daemon sees it. */
@@ -83,10 +87,11 @@ async function examine(parts: PeerParts): Promise<Findings> {
 }
 
 function monitorDeps(parts: PeerParts): MonitorDeps {
-  const { peer, clock, logger, dataDirectory } = parts
+  const { peer, clock, logger, dataDirectory, sites } = parts
   const common = { self: peer.identity.file.name, clock, view: () => viewOf(peer) }
   let survey: MonitorDeps['survey'] | undefined
-  return {
+  let checkSites: (() => void) | undefined
+  const deps: MonitorDeps = {
     ...common,
     logger,
     storage: historyFile(new DataDirectory(dataDirectory).problems),
@@ -94,7 +99,11 @@ function monitorDeps(parts: PeerParts): MonitorDeps {
     receivers: () => storedReceivers(parts),
     send: async (...what) => (await import('./sending.ts')).send(...what),
     survey: async () => {
-      survey ??= (await import('./survey.ts')).surveyor(parts)
+      const { hasSites, surveyor } = await import('./survey.ts')
+      if (checkSites === undefined && sites !== undefined && hasSites(parts))
+        checkSites = (await import('./site-checks.ts')).siteChecks({ ...parts, ...sites, ...deps })
+      checkSites?.()
+      survey ??= surveyor(parts)
       return survey()
     },
     ask: async (name, question) => {
@@ -103,12 +112,20 @@ function monitorDeps(parts: PeerParts): MonitorDeps {
       return reply !== undefined && 'frame' in reply ? jsonIn(reply.frame) : undefined
     },
   }
+  return deps
 }
 
 /** Makes the monitor of a full peer. */
 export function monitorOf(parts: PeerParts): PeerMonitor {
   const { peer, store } = parts
   const monitor = new Monitor(monitorDeps(parts))
+  let answerVisit: ((question: JsonObject) => Promise<object>) | undefined
+  async function answer(asker: string, question: JsonObject): Promise<object> {
+    if (!('visit' in question)) return monitor.answer(asker, question)
+    const { visitAnswerer } = await import('../sites/remote-visits.ts')
+    answerVisit ??= visitAnswerer(parts.clock)
+    return answerVisit(question)
+  }
   return {
     start: () => monitor.start(),
     stop: () => Promise.resolve(monitor.stop()),
@@ -116,7 +133,7 @@ export function monitorOf(parts: PeerParts): PeerMonitor {
     answer: async (from, frame) => {
       const question = jsonIn(frame)
       const asker = question['what'] === topic ? fullPeers(peer).find((record) => record.peer === from) : undefined
-      return asker && Buffer.from(JSON.stringify(await monitor.answer(asker.name, question)))
+      return asker && Buffer.from(JSON.stringify(await answer(asker.name, question)))
     },
     routes: handling({
       problems: async () => ({ ...(await monitor.history()), featureLevel: agreedLevel(store) }),

@@ -108,6 +108,13 @@ class StoredObjects implements Source {
   }
 }
 
+/** All namespaces, for one look. Each kind is read when it is first needed. */
+export const storedWorld = (deps: SurveyDeps): World => new World(new StoredObjects(deps), deps.clock.wallMs(), [''])
+
+/** Whether the cluster has an object that may serve a site. */
+export const hasSites = ({ store }: SurveyDeps): boolean =>
+  [kinds.ingresses, kinds.httpRoutes].some((kind) => store.range(prefixOf(kind), { limit: 1 }).items.length > 0)
+
 /** What is kept of the last survey. Times are by the boot clock. */
 interface Outcome {
   readonly sightings: readonly Sighting[]

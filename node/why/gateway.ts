@@ -16,6 +16,7 @@ import { finalizerCauses } from './deletion.ts'
 import { kinds } from './kinds.ts'
 import type { Item, Kind, Route } from './kinds.ts'
 import { longestSettlingMs } from './limits.ts'
+import { withChecks } from './network/site-checks.ts'
 import { counted, listed } from './words.ts'
 import { ifThere } from './world.ts'
 import type { Found, World } from './world.ts'
@@ -285,5 +286,7 @@ export function whyRoute(kind: Kind, route: Route, world: World): Answer {
   const entrances = entrancesOf(route, world)
   const causes = [...finalizerCauses(kind, route, world.nowMs), ...routeCauses(route, rules, entrances, world)]
   const well = `It serves ${servedBy(route, entrances)} through ${listed(parentRefs.map(({ name }) => name))}.`
-  return { subject: subjectOf(kind, route), causes, well }
+  const subject = subjectOf(kind, route)
+  const hosts = entrances.map(({ host }) => host)
+  return { subject, causes: withChecks(causes, subject, hosts, world).causes, well }
 }

@@ -27,6 +27,7 @@ import type { Certificate } from './certificate.ts'
 import { finalizerCauses } from './deletion.ts'
 import { kinds } from './kinds.ts'
 import { longestSettlingMs } from './limits.ts'
+import { withChecks } from './network/site-checks.ts'
 import { listed } from './words.ts'
 import { ifThere, oncePerWorld } from './world.ts'
 import type { World } from './world.ts'
@@ -239,5 +240,7 @@ export function whyIngress(ingress: Ingress, world: World): Answer {
     host === '' ? 'any host' : `${certificates[at]?.state === 'valid' ? 'https://' : ''}${host}`,
   )
   const well = `It serves ${listed(sites) || 'nothing'} at ${listed(addressesOf(ingress))}.`
-  return { subject: subjectOf(kinds.ingresses, ingress), causes: ruleCauses(ingress, rules, certificates, world), well }
+  const subject = subjectOf(kinds.ingresses, ingress)
+  const { causes } = withChecks(ruleCauses(ingress, rules, certificates, world), subject, hosts, world)
+  return { subject, causes, well }
 }

@@ -1,5 +1,6 @@
 // The sites of a cluster: each host of each Ingress and route, with its certificate and what stands in its way. Pure.
 import { compareTexts } from '../../protocol/base/text-order.ts'
+import type { CheckResult } from '../ingress/model/site-checks.ts'
 import type { Ingress } from '../objects/generated/networking-v1.ts'
 import { subjectOf } from './answer.ts'
 import type { Cause, Subject } from './answer.ts'
@@ -8,6 +9,7 @@ import { entrancesOf, hostRouteKinds, listenerCertificate, routeCauses } from '.
 import { ingressCertificate, ruleCauses, rulesOf } from './ingress.ts'
 import { kinds } from './kinds.ts'
 import type { Kind, Route } from './kinds.ts'
+import { withChecks } from './network/site-checks.ts'
 import type { World } from './world.ts'
 
 export interface Site {
@@ -20,6 +22,8 @@ export interface Site {
   readonly labels: { readonly [key: string]: string }
   readonly certificate: Certificate
   readonly causes: readonly Cause[]
+  /** Undefined if it is not checked, or has a problem that its objects show. */
+  readonly check?: CheckResult['state'] | undefined
 }
 
 function urlOf(host: string, isSecure: boolean, port?: number): string | undefined {
@@ -29,23 +33,20 @@ function urlOf(host: string, isSecure: boolean, port?: number): string | undefin
     : `${isSecure ? 'https' : 'http'}://${host}${isUsual ? '' : `:${port}`}/`
 }
 
-function sitesOfIngress(ingress: Ingress, world: World): readonly Site[] {
+/** One for each host. */
+export function sitesOfIngress(ingress: Ingress, world: World): readonly Site[] {
   return [...Map.groupBy(rulesOf(ingress, world), ({ host }) => host)].map(([host, rules]) => {
     const certificate = ingressCertificate(ingress, host, world)
     const url = urlOf(host, certificate.state === 'valid' || certificate.state === 'passthrough')
     const causes = ruleCauses(ingress, rules, [certificate], world)
-    return {
-      host,
-      url,
-      owner: subjectOf(kinds.ingresses, ingress),
-      labels: ingress.metadata.labels ?? {},
-      certificate,
-      causes,
-    }
+    const owner = subjectOf(kinds.ingresses, ingress)
+    const labels = ingress.metadata.labels ?? {}
+    return { host, url, owner, labels, certificate, ...withChecks(causes, owner, [host], world) }
   })
 }
 
-function sitesOfRoute(kind: Kind, route: Route, world: World): readonly Site[] {
+/** One for each host. */
+export function sitesOfRoute(kind: Kind, route: Route, world: World): readonly Site[] {
   const byHost = Map.groupBy(entrancesOf(route, world), ({ host }) => host)
   const hosts = byHost.size > 0 ? [...byHost.keys()] : (route.spec.hostnames ?? [''])
   return hosts.map((host) => {
@@ -55,7 +56,9 @@ function sitesOfRoute(kind: Kind, route: Route, world: World): readonly Site[] {
       shown === undefined ? { state: 'unknown', causes: [] } : listenerCertificate(shown, world)
     const url = urlOf(host, shown !== undefined && shown.listener.protocol !== 'HTTP', shown?.listener.port)
     const causes = routeCauses(route, route.spec.rules ?? [], entrances, world)
-    return { host, url, owner: subjectOf(kind, route), labels: route.metadata.labels ?? {}, certificate, causes }
+    const owner = subjectOf(kind, route)
+    const labels = route.metadata.labels ?? {}
+    return { host, url, owner, labels, certificate, ...withChecks(causes, owner, [host], world) }
   })
 }
 

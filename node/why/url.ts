@@ -13,6 +13,7 @@ import { accountRemedy } from './certificate.ts'
 import { addressesOf } from './ingress.ts'
 import { kinds } from './kinds.ts'
 import { recordCauses } from './network/public-dns.ts'
+import { withChecks } from './network/site-checks.ts'
 import { candidatesFor } from './routing.ts'
 import type { Candidate, Request } from './routing.ts'
 import { whyService } from './service.ts'
@@ -22,11 +23,18 @@ import type { World } from './world.ts'
 /** What came of asking one address. */
 export interface Attempt {
   readonly address: string
-  /** Where it went no further, with the system's code: `ECONNREFUSED`, `ETIMEDOUT`. */
-  readonly failure?: { readonly at: 'connection' | 'tls' | 'answer'; readonly code: string } | undefined
+  /** Where it went no further, with the system's code: `ECONNREFUSED`, `ETIMEDOUT`. A redirect may change the port. */
+  readonly failure?:
+    | { readonly at: 'connection' | 'tls' | 'answer'; readonly code: string; readonly port?: number }
+    | undefined
   /** Why this machine does not trust the certificate that it was shown. */
   readonly distrust?: string | undefined
+  /** After the redirects within the host. */
   readonly status?: number | undefined
+  /** Those redirects do not end. */
+  readonly isLoop?: boolean | undefined
+  /** Who responded, if the proxy was asked to identify itself. An intermediary is a cache or a filter in front of it. */
+  readonly source?: 'cluster' | 'intermediary' | 'other' | undefined
 }
 
 /** What the command found out by itself. */
@@ -143,7 +151,8 @@ function nameLink(visit: Visit, world: World): Link {
 }
 
 function unreached({ address, failure }: Attempt, visit: Visit, world: World): Cause {
-  const { host, port } = visit.request
+  const { host } = visit.request
+  const port = failure?.port ?? visit.request.port
   const code = failure?.code ?? ''
   const outcome = code === 'ECONNREFUSED' ? 'refuses connections' : `does not answer (${code})`
   if (strangersIn(visit, world).includes(address)) {
@@ -197,6 +206,14 @@ function certificateCauses(host: string, rule: Candidate): readonly Cause[] {
   ]
 }
 
+function handshakeCause({ address, failure }: Attempt, visit: Visit, world: World): Cause {
+  const remedy =
+    strangersIn(visit, world).length > 0
+      ? recordRemedy(visit.request.host, world)
+      : 'Does the key in the Secret belong to its certificate?'
+  return broken('url-tls-failed', `${address} fails the TLS handshake (${failure?.code})`, remedy)
+}
+
 function certificateLink(visit: Visit, rule: Candidate, world: World): Link {
   const {
     request: { host, isSecure },
@@ -213,16 +230,7 @@ function certificateLink(visit: Visit, rule: Candidate, world: World): Link {
   if (!isWell({ causes })) return { causes }
   if (refused !== undefined) {
     const reports = rule.causes().filter(({ severity }) => severity === 'note')
-    const remedy =
-      strangersIn(visit, world).length > 0
-        ? recordRemedy(host, world)
-        : 'Does the key in the Secret belong to its certificate?'
-    return {
-      causes: [
-        broken('url-tls-failed', `${refused.address} fails the TLS handshake (${refused.failure?.code})`, remedy),
-        ...reports,
-      ],
-    }
+    return { causes: [handshakeCause(refused, visit, world), ...reports] }
   }
   return {
     holds: state === 'valid' ? `The cluster has a certificate for it${issuer ? ` by ${issuer}` : ''}.` : undefined,
@@ -234,7 +242,7 @@ function certificateLink(visit: Visit, rule: Candidate, world: World): Link {
  * A certificate that only this machine does not trust is told last: those with an authority of their own want the rest
  * of the chain.
  */
-function trustLink({ attempts }: Visit): Link {
+function trustLink({ attempts }: Visit, who = 'This machine'): Link {
   const doubted = attempts.find(({ distrust }) => distrust !== undefined)
   if (doubted === undefined) return { causes: [] }
   const remedy =
@@ -243,7 +251,7 @@ function trustLink({ attempts }: Visit): Link {
     causes: [
       broken(
         'certificate-untrusted',
-        `This machine does not trust the certificate that ${doubted.address} shows (${doubted.distrust})`,
+        `${who} does not trust the certificate that ${doubted.address} shows (${doubted.distrust})`,
         remedy,
       ),
     ],
@@ -312,12 +320,31 @@ function statusCause(status: number, path: string): Cause | undefined {
     : undefined
 }
 
+const redirectLoop = broken(
+  'url-redirect-loop',
+  'It redirects in a loop',
+  `If a CDN in front connects by HTTP, have it use HTTPS: in Cloudflare, change the SSL/TLS mode from "Flexible" to "Full (strict)". Otherwise check the application's base URL, and that it trusts X-Forwarded-Proto.`,
+)
+
+function foreignAnswer({ address, status }: Attempt, host: string, world: World): Cause {
+  const node = nodeAt(address, world)
+  const remedy =
+    node === undefined
+      ? `${recordRemedy(host, world)} If a proxy is in front, check where it forwards to. If it is your router, and works from outside: \`shoal acme setup --public-address ${address}\`.`
+      : `Another program or a firewall rule has the port on ${node}. \`shoal doctor\` there says more.`
+  return broken('url-foreign-response', `The response of ${address} (${status}) is not from this cluster`, remedy)
+}
+
 function answerLink(visit: Visit, isOwnAddress: boolean, world: World): Link {
   const {
     request: { host, path },
     attempts,
   } = visit
-  const causes = attempts.flatMap(({ address, failure, status }) => {
+  const causes = attempts.flatMap((attempt) => {
+    const { address, failure, status, isLoop, source } = attempt
+    if (isLoop === true) return [redirectLoop]
+    if (source === 'other' || (source === 'intermediary' && (status ?? 0) >= 500))
+      return [foreignAnswer(attempt, host, world)]
     if (failure?.at === 'answer')
       return [
         broken(
@@ -328,13 +355,27 @@ function answerLink(visit: Visit, isOwnAddress: boolean, world: World): Link {
       ]
     return status === undefined ? [] : (statusCause(status, path) ?? [])
   })
-  const strangers = isOwnAddress ? [] : strangersIn(visit, world)
+  const isProven = attempts.every(({ source }) => source === 'cluster')
+  const strangers = isOwnAddress || isProven ? [] : strangersIn(visit, world)
   const doubt = `${listed(strangers)} is not an address of the cluster: unless it forwards requests there, the response is from another server`
   const doubts = strangers.length === 0 ? [] : [note('url-foreign-address', doubt, recordRemedy(host, world))]
   return {
     holds: `It answers ${listed(attempts.flatMap(({ status }) => status ?? []))}.`,
     causes: [...causes.slice(0, 1), ...doubts],
   }
+}
+
+/** What a visit alone shows to be wrong, for a site check. There a 404 is an answer like any other. */
+export function visitCauses(visit: Visit, world: World): readonly Cause[] {
+  const refused = visit.attempts.filter(({ failure }) => failure?.at === 'tls')
+  const attempts = visit.attempts.filter(({ status, source }) => status !== 404 || source === 'other')
+  return [
+    ...nameLink(visit, world).causes,
+    ...addressLink(visit, world).causes,
+    ...refused.map((attempt) => handshakeCause(attempt, visit, world)),
+    ...answerLink({ ...visit, attempts }, true, world).causes,
+    ...trustLink(visit, 'A node').causes,
+  ]
 }
 
 /** The links in their order, each made only when the one before it holds. */
@@ -372,6 +413,9 @@ function* linksOf(visit: Visit, world: World): Generator<Link> {
   yield routeLink(rule)
   yield answerLink(visit, false, world)
   yield trustLink(visit)
+  // One request cannot show this.
+  const { causes } = withChecks([], rule.owner, [visit.request.host], world)
+  yield { causes: causes.filter(({ code }) => code === 'site-error-rate') }
 }
 
 /** Follows the chain of a URL, in the namespaces that the world surveys. */

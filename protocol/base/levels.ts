@@ -67,3 +67,6 @@ export const grantsLevel = 12
 
 /** Every node that may announce the address of a dedicated Gateway serves it. */
 export const dedicatedGatewaysLevel = 12
+
+/** Every proxy identifies itself to a site check, and does not count it. */
+export const siteChecksLevel = 12

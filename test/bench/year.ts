@@ -16,6 +16,12 @@ const print = process.stdout.write.bind(process.stdout)
 // The years report their progress on standard output.
 if (options.json) process.stdout.write = process.stderr.write.bind(process.stderr)
 
+const fullYear = (seed: number): Steps =>
+  function* (model) {
+    yield* seededSteps(seed, stepsPerYear)(model)
+    yield* parseSteps('rest,break-site')
+  }
+
 function* chosenYears(): Iterable<readonly [name: string, steps: Steps]> {
   if (options.replay !== undefined) {
     const steps = parseSteps(options.replay)
@@ -24,7 +30,7 @@ function* chosenYears(): Iterable<readonly [name: string, steps: Steps]> {
   }
   let left = options.steps ?? (options.quick ? quickSteps : stepsPerYear)
   for (let seed = options.seed ?? 1; left > 0; seed++, left -= stepsPerYear)
-    yield [String(seed), seededSteps(seed, Math.min(left, stepsPerYear))]
+    yield [String(seed), left < stepsPerYear ? seededSteps(seed, left) : fullYear(seed)]
 }
 
 async function main(): Promise<number> {

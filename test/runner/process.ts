@@ -31,7 +31,8 @@ export async function runJob(job: Job, logFile: string, signal: AbortSignal): Pr
     detached: true,
     stdio: ['ignore', log, log],
     // A top-level bash whose input is a socket, as Node's pipes are, would read the user's .bashrc.
-    env: { ...process.env, NO_COLOR: '1', SHLVL: '2' },
+    // Many suites count the requests that reach a Pod, to which site checks would add at any moment.
+    env: { SHOAL_SITE_CHECK_SECONDS: '0', ...process.env, NO_COLOR: '1', SHLVL: '2' },
   })
   closeSync(log)
 

@@ -6,6 +6,7 @@ import type { JsonObject } from '../../objects/json.ts'
 import { oneOffLabel } from '../../objects/pods/projects.ts'
 import { allocatorName, managedByLabel, ownServiceCidr } from '../../objects/services/service-ranges.ts'
 import { hostFolderLabel } from '../../objects/volumes/host-folders.ts'
+import { siteChecksLabel } from '../../ingress/model/site-checks.ts'
 import { dnsLabel } from '../../public-dns/model/status.ts'
 
 /** What an object's key in the state says of it. */
@@ -65,6 +66,8 @@ export function staysAway({ resource, namespace, name }: Place, object: JsonObje
   if (never.has(resource) || (resource === 'core/configmaps' && ofAuthority.has(name))) return 'cluster'
   // It says what is at the DNS provider now, which a restore does not set back.
   if (valueIn(object, 'metadata', 'labels', dnsLabel) !== undefined) return 'cluster'
+  // It says how the sites of the original answered.
+  if (valueIn(object, 'metadata', 'labels', siteChecksLabel) !== undefined) return 'cluster'
   // A restore writes its own for the host folders that it fills.
   if (valueIn(object, 'metadata', 'labels', hostFolderLabel) !== undefined) return 'cluster'
   if (resource === 'core/services' && ofApi(namespace, name)) return 'cluster'

@@ -3,14 +3,17 @@ import type { Finding } from '../../base/findings/finding.ts'
 import type { Client } from '../../client/client.ts'
 import { patternOf } from '../../ingress/model/gateway/patterns.ts'
 import { normalPath } from '../../ingress/model/ingress/paths.ts'
+import { checkKeyOf } from '../../ingress/model/site-checks.ts'
+import { hostOf, portOf, type Reached, type Resolver, visit } from '../../sites/visit.ts'
 import { findingsAbout, findingsOf, isWell } from '../../why/answer.ts'
+import { kinds } from '../../why/kinds.ts'
+import { checkResultsIn } from '../../why/network/site-checks.ts'
 import type { Request } from '../../why/routing.ts'
 import { type Chain, whyUrl } from '../../why/url.ts'
+import type { World } from '../../why/world.ts'
 import { plainLine } from '../pod-words.ts'
 import { answerAbout, type IsStale, linesOfCauses, type Subject, whyLines } from './lines.ts'
 import { explained } from './reading.ts'
-import { hostOf, portOf, visit } from './visit.ts'
-import type { Reached, Resolver } from './visit.ts'
 
 function requestOf(url: URL): Request {
   const path = normalPath(url.pathname)
@@ -19,9 +22,9 @@ function requestOf(url: URL): Request {
   return { isSecure: url.protocol === 'https:', host: hostOf(url), port: portOf(url), path, matches }
 }
 
-/** Where plain HTTP is sent on to HTTPS of the same host. No other redirect is followed. */
+/** Where plain HTTP is sent on to HTTPS of the same host. */
 function securedUrl(url: URL, { attempts }: Reached): URL | undefined {
-  const location = attempts.find(({ status = 0 }) => status >= 300 && status < 400)?.location
+  const location = attempts.find((attempt) => attempt.location !== undefined)?.location
   const next = location === undefined ? null : URL.parse(location, url.href)
   return url.protocol === 'http:' && next?.protocol === 'https:' && next.hostname === url.hostname ? next : undefined
 }
@@ -32,8 +35,15 @@ function serviceAt(url: URL): Subject | undefined {
   return name === undefined || namespace === undefined ? undefined : { kind: 'Service', namespace, name }
 }
 
+/** Only of a host that the cluster checks itself is it known that Shoal's proxy serves it, and identifies itself. */
+function checkKeyFor(url: URL, world: World): string | undefined {
+  const results = Object.entries(checkResultsIn(world)).filter(([key]) => key.endsWith(`/${hostOf(url)}`))
+  const isChecked = url.port === '' && results.some(([, result]) => result?.state !== 'skipped')
+  return isChecked ? checkKeyOf(world.list(kinds.ingressClasses)) : undefined
+}
+
 async function chainOf(client: Client, url: URL, namespaces: readonly string[], resolver?: Resolver): Promise<Chain> {
-  const reached = await visit(url, resolver)
+  const reached = await visit(url, resolver, await explained(client, (world) => checkKeyFor(url, world)))
   const next = securedUrl(url, reached)
   if (next === undefined)
     return explained(client, (world) => whyUrl({ request: requestOf(url), ...reached }, world.surveying(namespaces)))

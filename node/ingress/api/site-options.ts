@@ -1,4 +1,4 @@
-// Refuses invalid annotations for compression, HSTS, request IDs and the access log, and warns of misplaced ones.
+// Refuses invalid annotations for the options of a site, such as compression, and warns of misplaced ones.
 import { siteOptions } from '../model/ingress/site-options.ts'
 import { objectIn, stringIn } from '../../objects/access.ts'
 import { invalid } from '../../apiserver/status.ts'

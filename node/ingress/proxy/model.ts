@@ -10,6 +10,7 @@ import { isOwnIngress, servingClass } from '../../objects/services/ingress-class
 import { IngressRoutes, type RouteWorld } from './annotated/policies.ts'
 import { pairOf } from './named.ts'
 import type { Route, RouteTable, ServedCertificate, StreamRoute } from './routing.ts'
+import { checkKeyOf } from '../model/site-checks.ts'
 import { readSiteOptions } from '../model/ingress/site-options.ts'
 
 export interface IngressInput extends RouteWorld {
@@ -115,6 +116,7 @@ export function routeTable(input: IngressInput): RouteTable {
   const neighbours = new Neighbours(all, claims)
   const streams = all.flatMap((one) => neighbours.streamsOf(one))
   const proxies = trustedProxies(input.classes)
+  const checkKey = checkKeyOf(input.classes)
   return {
     routes: all.flatMap((one) => {
       const { options } = readSiteOptions(one.ingress, servingClass(one.ingress, input.classes))
@@ -123,5 +125,6 @@ export function routeTable(input: IngressInput): RouteTable {
     certificates: own.flatMap((ingress) => certificatesOf(ingress, input)),
     ...(streams.length === 0 ? {} : { streams }),
     ...(proxies === undefined ? {} : { proxies }),
+    ...(checkKey === undefined ? {} : { checkKey }),
   }
 }

@@ -83,6 +83,8 @@ export interface RouteTable {
   /** What Gateways with their own addresses serve there, by `namespace/name`. */
   readonly dedicated?: ReadonlyMap<string, DedicatedTable> | undefined
   readonly proxies?: TrustedProxies | undefined
+  /** With it the proxy recognises site checks. */
+  readonly checkKey?: string | undefined
   /** The challenges of ACME that the proxy answers. */
   readonly challenges?: Challenges | undefined
   /** Hosts with a certificate by ACME. HTTP is sent to HTTPS for them where no route answers it. */

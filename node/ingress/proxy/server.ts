@@ -25,6 +25,7 @@ import { joinToBackend } from './streaming.ts'
 import { type IngressTimes, ingressTimes } from './times.ts'
 import { TrafficRecorder } from './traffic/recorder.ts'
 import { inTurn } from './traffic/round-robin.ts'
+import { asSiteCheck } from './traffic/site-check.ts'
 import type { OwnAnswer, Target } from './types.ts'
 import { Upstreams } from './upstream.ts'
 import { findWay, type FoundWay, indexWays, type WayIndex } from './ways.ts'
@@ -60,6 +61,7 @@ export class IngressServer {
   /** Closes what is open to backends that have gone. No request goes there meanwhile. */
   readonly #closing: Gathering
   #acme: Pick<TableNews, 'challenges' | 'secured'> = {}
+  #checkKey: string | undefined
   #index: WayIndex = indexWays({ routes: [] })
   #endpoints = new Endpoints({ routes: [] })
   #usualPorts: ReadonlySet<number> = new Set()
@@ -156,6 +158,7 @@ export class IngressServer {
   /** Puts a table into force for what is asked from now on. */
   use(table: TableNews): void {
     this.#acme = { challenges: table.challenges, secured: table.secured }
+    this.#checkKey = table.checkKey
     this.#index = indexWays(table)
     if (table.routes.some(({ policy }) => policy?.realm !== undefined)) this.#gate.preparePasswords()
     this.doors.use(table)
@@ -191,7 +194,7 @@ export class IngressServer {
     const proof = challengeAnswer(this.#acme.challenges, host, target)
     if (proof !== undefined) return void asked.answerWhole(200, 'OK', [...plainText, 'content-length', String(proof.length)], proof)
     const way = this.#way(asked, host, path)
-    const exchange = this.#traffic.track(asked, way.route ?? way.rule)
+    const exchange = asSiteCheck(asked, host, this.#checkKey) ?? this.#traffic.track(asked, way.route ?? way.rule)
     if (way.kind === 'answer') {
       const isSecured = way.status === 404 && this.#acme.secured?.has(host) === true
       return refuse(exchange, (isSecured ? httpsRedirect({ scheme: schemeOf(client), host, path, target }) : undefined) ?? way)

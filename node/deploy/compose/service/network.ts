@@ -76,6 +76,7 @@ const siteKeys = {
   hsts: siteOptions.hsts,
   request_id: siteOptions.requestId,
   access_log: siteOptions.accessLog,
+  check: siteOptions.check,
 }
 
 function siteAnnotationsOf(extension: Field): Pick<Site, 'annotations'> {

@@ -1,4 +1,5 @@
-// Reads the annotations for compression, HSTS, request IDs and the access log, which Ingresses and Gateway API share.
+// Reads the annotations for compression, HSTS, request IDs, the access log and site checks, which Ingresses and Gateway
+// API share.
 import { type Annotations, flag, type Format, nginxPrefix } from './values.ts'
 
 /** What the proxy adds to the requests and responses of a route. */
@@ -27,8 +28,11 @@ function readHsts(text: string): SiteOptions['hsts'] | undefined {
   return flag.read(text) && hstsForOneYear
 }
 
+/** The proxy does not need `check`, which is a path, or says whether the site is checked. */
+type Settings = SiteOptions & { readonly check: string | boolean }
+
 /** The annotation and the format of each option. */
-export const siteOptions: { readonly [name in keyof SiteOptions]: Option<SiteOptions[name]> } = {
+export const siteOptions: { readonly [name in keyof Settings]: Option<Settings[name]> } = {
   compression: { annotation: 'shoal.dev/compression', ...flag },
   hsts: {
     annotation: 'shoal.dev/hsts',
@@ -41,6 +45,11 @@ export const siteOptions: { readonly [name in keyof SiteOptions]: Option<SiteOpt
     alias: `${nginxPrefix}enable-access-log`,
     expected: '"true", "false" or "with-query"',
     read: (text) => (text === 'with-query' ? text : flag.read(text)),
+  },
+  check: {
+    annotation: 'shoal.dev/check',
+    expected: '"true", "false" or a path such as "/health"',
+    read: (text) => (/^\/\S{0,1000}$/.test(text) ? text : flag.read(text)),
   },
 }
 
@@ -59,6 +68,12 @@ function firstValue<T>(option: Option<T>, objects: readonly Annotated[]): T | fa
   }
   return false
 }
+
+const checkedByDefault = { metadata: { annotations: { [siteOptions.check.annotation]: 'true' } } }
+
+/** The path at which a site is checked, or whether it is. The first object that sets it wins. */
+export const readSiteCheck = (...objects: readonly Annotated[]): string | boolean =>
+  firstValue(siteOptions.check, [...objects, checkedByDefault])
 
 /** The options of a route, or nothing if all are off. For each option, the first object that sets it wins. */
 export function readSiteOptions(...objects: readonly Annotated[]): { readonly options?: SiteOptions } {

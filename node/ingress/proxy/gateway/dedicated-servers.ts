@@ -29,7 +29,7 @@ export class DedicatedServers<Server extends Served> {
   }
 
   /** Gives each server its part of the table. */
-  use({ dedicated, proxies, challenges, secured }: TableNews): void {
+  use({ dedicated, proxies, challenges, secured, checkKey }: TableNews): void {
     for (const [gateway, server] of this.#byGateway) {
       if (dedicated?.has(gateway) === true) continue
       this.#byGateway.delete(gateway)
@@ -41,7 +41,7 @@ export class DedicatedServers<Server extends Served> {
       this.all.add(server)
       this.#byGateway.set(gateway, server)
       for (const address of table.addresses) this.#byAddress.set(address, server)
-      server.use({ ...table, routes: [], proxies, challenges, secured })
+      server.use({ ...table, routes: [], proxies, challenges, secured, checkKey })
     }
   }
 

@@ -49,6 +49,8 @@ export class Machines {
   static async open(sources: string, logs: string): Promise<Machines> {
     rmSync(logs, { recursive: true, force: true })
     mkdirSync(logs, { recursive: true })
+    // The test runner turns site checks off.
+    delete process.env['SHOAL_SITE_CHECK_SECONDS']
     const home = freshHome()
     const disks = new Disks(home)
     try {

@@ -24,11 +24,21 @@ function serverOf(pid: string, clusterId: string): readonly { folder: string; co
   }
 }
 
+/** A time in which no visit succeeded, by the wall clock. */
+export interface Outage {
+  readonly fromMs: number
+  toMs: number
+}
+
 /** Observes from construction until {@link Observer.stop}. */
 export class Observer {
   acknowledgedRows = 0
   /** The last answer or failure, for reports. */
   lastSeen = 'nothing'
+  readonly outages: Outage[] = []
+  /** The times in which visits were held back. */
+  readonly pauses: Outage[] = []
+  #outage: Outage | undefined
   readonly #local: () => LocalCluster
   readonly #model: Model
   readonly #loops: readonly Promise<void>[]
@@ -51,14 +61,15 @@ export class Observer {
   /** Writes a row through this node, or through each in turn. Undefined if the site does not answer. */
   visit(node?: string): Promise<Page | undefined> {
     // One at a time, so that each page must have all rows that were acknowledged before.
-    const page = this.#visits.then(() => this.#request(node))
+    const page = this.#visits.then(async () => this.#track(await this.#request(node)))
     this.#visits = page
     return page
   }
 
   /** Holds visits back during a step that may lose their rows. The scan goes on. */
   withoutVisits(work: () => Promise<void>): Promise<void> {
-    const done = this.#visits.then(work)
+    const fromMs = Date.now()
+    const done = this.#visits.then(work).finally(() => this.pauses.push({ fromMs, toMs: Date.now() }))
     this.#visits = Promise.allSettled([done])
     return done
   }
@@ -67,6 +78,18 @@ export class Observer {
   async stop(): Promise<void> {
     this.#isStopped = true
     await Promise.all(this.#loops)
+  }
+
+  #track(page: Page | undefined): Page | undefined {
+    if (page !== undefined) {
+      this.#outage = undefined
+    } else if (this.#outage === undefined) {
+      this.#outage = { fromMs: Date.now(), toMs: Date.now() }
+      this.outages.push(this.#outage)
+    } else {
+      this.#outage.toMs = Date.now()
+    }
+    return page
   }
 
   async #repeat(everyMs: number, look: () => unknown): Promise<void> {

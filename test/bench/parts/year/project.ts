@@ -29,8 +29,13 @@ exec $as_postgres postgres -D "$PWD/pg" -k '' -h '*' -c jit=off -c shared_buffer
   -c recovery_init_sync_method=syncfs -c cluster_name="$SETTING"
 `
 
+/** While this file exists in the web service, every visit fails. */
+export const brokenMark = '/tmp/broken'
+
+/** A site check has no query, and writes no row. */
 const visitScript = `#!/bin/sh
-if page=$(psql -qAt -c "insert into visits values ($QUERY_STRING);
+[ -z "$QUERY_STRING" ] || insert="insert into visits values ($QUERY_STRING);"
+if [ ! -e ${brokenMark} ] && page=$(psql -qAt -c "$insert
   select json_build_object('version', $VERSION, 'setting', current_setting('cluster_name')::integer,
     'database', (select name from about), 'rows', (select json_agg(id) from visits))" 2>&1)
 then printf 'Content-Type: application/json\\r\\n\\r\\n%s' "$page"
@@ -63,7 +68,7 @@ function composeFile({ version, setting, service, database, pinnedTo, hasCopy }:
     environment: { VERSION: String(version), PGHOST: service, PGUSER: 'postgres', PGCONNECT_TIMEOUT: '2' },
     volumes: ['./visit:/www/cgi-bin/visit:ro'],
     depends_on: [service],
-    'x-shoal': { host, port: 8080 },
+    'x-shoal': { host, port: 8080, check: '/cgi-bin/visit' },
   }
   const volume = hasCopy ? { 'x-shoal': { copies: 1 } } : {}
   const volumes = storage === 'folder' ? {} : { [database]: volume }

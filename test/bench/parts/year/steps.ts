@@ -52,6 +52,9 @@ const kinds = {
   'fill-disk': { weight: 1, faults: [] },
   'cut-power': { weight: 2, faults: [] },
   'boot-without-disk': { weight: 1, faults: [], isPossible: hasVolume },
+  // These take minutes, so they are not drawn: they end each full year.
+  rest: { weight: 0, faults: [] },
+  'break-site': { weight: 0, faults: [] },
 } satisfies Record<string, Kind>
 
 /** What the owner does in a step. */

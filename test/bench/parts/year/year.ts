@@ -8,12 +8,14 @@ import { type Model, Violation } from './model.ts'
 import { nodeActions } from './node-actions.ts'
 import { Owner } from './owner.ts'
 import { deployRelease, projectActions } from './project-actions.ts'
+import { checkReports, reportActions } from './reports.ts'
 import { type Action, drawStep, formatStep, isPossible, type Step } from './steps.ts'
 
 const perform: Record<Action, (owner: Owner, step: Step) => Promise<void>> = {
   ...projectActions,
   ...dataActions,
   ...nodeActions,
+  ...reportActions,
 }
 
 /** Where the steps of a year come from. Each is drawn after the one before has changed the model. */
@@ -74,6 +76,7 @@ export async function runYear(name: string, steps: Steps, sources: string): Prom
       const seconds = ((performance.now() - startMs) / 1000).toFixed(1)
       process.stdout.write(`year ${name}, step ${++passedSteps}: ${formatStep(step)} (${seconds} s)\n`)
     }
+    await checkReports(owner)
   }
   await run().catch(fail)
   if (failures.length > 0) await noteState(owner.machines).catch(fail)

@@ -138,6 +138,8 @@ describe('backup / restoring', () => {
     equal(away('discovery.k8s.io/endpointslices/shop/web-1', byController), 'cluster')
     const dnsStatus = { metadata: { labels: { 'shoal.dev/dns-status': 'true' } } }
     equal(away('core/configmaps/kube-system/shoal-dns', dnsStatus), 'cluster')
+    const checkResults = { metadata: { labels: { 'shoal.dev/site-checks': 'results' } } }
+    equal(away('core/configmaps/kube-system/shoal-site-checks', checkResults), 'cluster')
     equal(away('discovery.k8s.io/endpointslices/shop/database'), undefined)
     equal(away('core/pods/shop/p', { status: { phase: 'Succeeded' } }), 'ended')
     equal(

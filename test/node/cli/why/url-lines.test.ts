@@ -27,6 +27,7 @@ describe('cli / why / sites', function () {
   /** `/502` answers 502, and `/secure` sends on to HTTPS. */
   function answer({ url = '', headers: { host = '' } }: IncomingMessage, response: ServerResponse): void {
     if (url === '/secure') response.writeHead(308, { location: `https://${host.split(':')[0]}:${ports.secure}/` })
+    else if (url === '/loop') response.writeHead(308, { location: url })
     else response.writeHead(Number(/\d{3}$/.exec(url)?.[0] ?? 200))
     response.end()
   }
@@ -321,6 +322,10 @@ describe('cli / why / sites', function () {
     await visited(`http://shop.example.test:${ports.plain}/502`, /which is healthy\.\nIt answers 502.*\n.*0\.0\.0\.0/)
     await visited(`https://b.example.test:${ports.closed}/`, /\nThere is no certificate for b\.example\.test\n/)
     await visited(`https://shop.example.test:${ports.plain}/`, /\n127\.0\.0\.1 fails the TLS handshake/)
+  })
+
+  it('a URL that redirects to itself', async () => {
+    await visited(`http://shop.example.test:${ports.plain}/loop`, /\nIt redirects in a loop\n.*Cloudflare.*Flexible/)
   })
 
   it('does not blame the site for what this machine cannot see', async () => {
