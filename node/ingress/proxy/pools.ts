@@ -1,7 +1,7 @@
 // The client of HTTP/1.1. Each backend has a pool of connections that are kept between requests. They are written (requests.ts) and
 // read (responses.ts) without a client library, which would take a third of the proxy's time.
 import type { Socket } from 'node:net'
-import type { Readable, Writable } from 'node:stream'
+import { type Readable, Transform, type Writable } from 'node:stream'
 import { ingressBackendConnections, ingressKeptConnections, ingressKeptForBodiesMs, ingressKeptMarginMs, ingressKeptMs } from '../../network/limits.ts'
 import type { Backend } from '../../network/proxy/model.ts'
 import { backendIn, dial, type Dialing, lineKey, whenEstablished } from './dialing.ts'
@@ -140,6 +140,8 @@ class Errand implements ResponseSink {
   /** The client has not taken what it was given, so it is not the backend that is waited for. */
   #isHeld = false
   #unwrittenBytes = 0
+  /** A part of this answer that has been written, to hold the next. Those of slow clients would otherwise pile up until a full collection. */
+  #spare: Buffer | undefined
   /** The backend awaits more of the request's body. */
   #isSending = false
   #stopSending: (() => void) | undefined
@@ -202,10 +204,11 @@ class Errand implements ResponseSink {
     if (socket === undefined || answer === undefined) return
     const { length } = part
     // A slice of Node's shared pool would keep the whole pool alive for a slow client.
-    const copy = Buffer.allocUnsafeSlow(length)
+    const copy = this.#spare?.length === length ? this.#spare : Buffer.allocUnsafeSlow(length)
+    this.#spare = undefined
     part.copy(copy)
     this.#unwrittenBytes += length
-    answer.write(copy, () => this.#written(length))
+    answer.write(copy, () => this.#written(copy))
     if (this.#unwrittenBytes < maxUnwrittenBytes) return
     this.#hold(true)
     socket.pause()
@@ -228,8 +231,12 @@ class Errand implements ResponseSink {
     this.send(this.#pool.open())
   }
 
-  #written(bytes: number): void {
-    this.#unwrittenBytes -= bytes
+  #written(part: Buffer): void {
+    const isMoreExpected = part.length === nextReadBuffer().length
+    // A filter calls back when it has passed a part on, which may then still wait to be sent.
+    const isFiltered = this.#answer instanceof Transform
+    if (isMoreExpected && !isFiltered) this.#spare = part
+    this.#unwrittenBytes -= part.length
     if (this.#unwrittenBytes > 0 || !this.#isHeld) return
     this.#hold(false)
     this.#line?.socket.resume().setTimeout(this.#silenceMs())

@@ -1,9 +1,10 @@
 // Requests without a body over kept connections, to backends that are written down byte by byte: what comes back as it was sent,
 // connections that end at the worst moment, bodies that nobody takes, and pools that are dropped while they are in use.
 import { deepEqual, equal, ok } from 'node:assert/strict'
+import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net'
-import { Writable } from 'node:stream'
+import { PassThrough, Writable } from 'node:stream'
 import type { Backend } from '../../../../node/network/proxy/model.ts'
 import type { Fields } from '../../../../node/ingress/proxy/exchange.ts'
 import { Pools } from '../../../../node/ingress/proxy/pools.ts'
@@ -154,6 +155,29 @@ describe('ingress / proxy / pools', () => {
     await until(() => taken === size)
     clearInterval(timer)
   })
+
+  for (const isFiltered of [false, true]) {
+    it(isFiltered ? 'overwrites no part that a filter has passed on' : 'reuses the buffer of a part once it is written', async () => {
+      const body = randomBytes(8_000_000)
+      const to = await backend((socket) => socket.write(Buffer.concat([Buffer.from(`HTTP/1.1 200 OK\r\nContent-Length: ${body.length}\r\n\r\n`), body])))
+      const given: Buffer[] = []
+      const written: Buffer[] = []
+      const client = new Writable({ highWaterMark: body.length, write: (chunk: Buffer, _, done) => void setTimeout(() => {
+        given.push(chunk)
+        written.push(Buffer.from(chunk))
+        done()
+      }, 1) })
+      const into = isFiltered ? new PassThrough() : client
+      if (isFiltered) into.pipe(client)
+      pools.ask(to, { method: 'GET', path: '/', headers: [], headersTimeout: 0, bodyTimeout: 0 }, {
+        answered: (answer) => answer.passTo(into, () => into.end()),
+        failed: (failure) => client.destroy(new Error(failure)),
+      })
+      await once(client, 'finish')
+      ok(Buffer.concat(written).equals(body))
+      equal(new Set(given).size === given.length, isFiltered)
+    })
+  }
 
   it('a backend that is dropped finishes what it was asked, and its connections end', async () => {
     const to = await backend((socket, _, head) => (head.startsWith('GET /slow') ? socket.write('HTTP/1.1 200 OK\r\nContent-Length: 8\r\n\r\nhalf') : socket.write(plain)))
