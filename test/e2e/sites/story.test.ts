@@ -25,6 +25,7 @@ describe('e2e / sites / story', function () {
   let copiedRows: readonly number[]
 
   before(async () => {
+    delete process.env['SHOAL_SITE_CHECK_SECONDS']
     site = await Site.open(oneHome, whyNoRelease === undefined ? releasedCommit : undefined, box)
   })
   after(() => site?.close())
