@@ -205,6 +205,7 @@ export async function runMachine(
   await run({ start: () => Promise.resolve(), stop: () => Promise.resolve(runtime.close()) })
   const imagePeers = new ImagePeers({ membership: fullPeers(peer), find: (node) => access.endpoint(node), self: name })
   const release = agreedRelease(store)
+  const relays = ipv6Relays({ ...networkDeps, runtime }, name)
   const { shutdown, vote } = shutdownOf({
     store,
     peer,
@@ -279,6 +280,7 @@ export async function runMachine(
       machines: () => nodeCache.size,
       ingressTraffic: async (query) => (await traffic()).answer(query),
       networkReady: () => network.ready(),
+      whenReachable: relays.whenRelayed,
       place: () => location.nodePlace(),
       isShuttingDown: () => shutdown.isUnderWay,
       annotations: () => ({ ...programs.annotations, ...addressAnnotations() }),
@@ -341,7 +343,7 @@ export async function runMachine(
   })
   avoidOomKiller()
   await run(kubelet)
-  await run(ipv6Relays({ ...networkDeps, runtime }, name))
+  await run(relays)
   await run(copying)
   await run(programs)
   await run(vote)

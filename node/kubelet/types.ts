@@ -12,7 +12,7 @@ import type { Images } from './images/images.ts'
 import type { ImageSources, PulledImageRequest } from './images/types.ts'
 import type { LocalReporter } from './pod/local-reporter.ts'
 import type { StoppablePod } from './pod/shutdown.ts'
-import type { NodeStatus } from '../objects/generated/core-v1.ts'
+import type { NodeStatus, Pod } from '../objects/generated/core-v1.ts'
 import type { Runtime } from './runtime/types.ts'
 import type { MachineRefusal, ServeCommand, ServeCopies } from './server/access.ts'
 import type { VolumeInstants } from './volumes/instant/types.ts'
@@ -71,6 +71,8 @@ export interface KubeletDeps {
   readonly ingressTraffic?: (query: URLSearchParams) => Promise<readonly object[]>
   /** Whether the Pod network of this peer is set up. */
   readonly networkReady: () => boolean
+  /** Awaited before a container becomes ready by its probe: resolves when clients can reach the Pod at these addresses. */
+  readonly whenReachable?: (pod: Pod, addresses: readonly string[]) => Promise<void>
   /** Where the machine is now; asked whenever the Node's status is looked at. */
   readonly place?: () => NodePlace
   /** Adds to the Node's status what only the daemon knows of the machine. */

@@ -47,21 +47,32 @@ async function relayUdp(port: number): Promise<void> {
   await runCommand('conntrack', ['-D', '-f', 'ipv6', '-p', 'udp', '--reply-src', ipv6, '--reply-port-src', `${port}`])
 }
 
-process.title = relayName
-keepThreadPoolAwake()
-const isInPod = interfacesNow()['eth0']?.some(({ address }) => address === ipv4) === true
-assert(isInPod, "the sandbox's process ID has led to its Pod")
-await once(createServer((socket) => socket.destroy()).listen(`\0${relayName}`), 'listening')
-await transact(relayTable(ipv4))
-
 const waiting = new Set(ports)
-while (!hasEnded(sandboxPid)) {
+
+async function relayOpenPorts(): Promise<void> {
   const sockets = waiting.size === 0 ? [] : await socketsOf('self')
   for (const port of ipv4Only([...waiting], ipv4, sockets)) {
     const relay = port.endsWith('/udp') ? relayUdp : relayTcp
     await relay(Number.parseInt(port, 10))
     waiting.delete(port)
   }
+}
+
+/** Binds an abstract socket. Rejects if another relay in this Pod has it. */
+async function holdName(name: string): Promise<void> {
+  await once(createServer((socket) => socket.destroy()).listen(`\0${name}`), 'listening')
+}
+
+process.title = relayName
+keepThreadPoolAwake()
+const isInPod = interfacesNow()['eth0']?.some(({ address }) => address === ipv4) === true
+assert(isInPod, "the sandbox's process ID has led to its Pod")
+await holdName(`only-${relayName}`)
+await transact(relayTable(ipv4))
+await relayOpenPorts()
+await holdName(relayName)
+while (!hasEnded(sandboxPid)) {
   await sleep(checkEveryMs)
+  await relayOpenPorts()
 }
 process.exit()

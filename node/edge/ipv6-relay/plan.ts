@@ -2,7 +2,7 @@
 import { standInAddress } from '../../network/clients/stand-in.ts'
 import type { ListeningSocket } from '../../platform/kernel/listening-ports.ts'
 
-/** The title of a relay's process, and the abstract socket by which it shows that it runs. */
+/** The title of a relay's process, and the abstract socket by which it shows that it serves. */
 export const relayName = 'shoal-ipv6-relay'
 
 /** The relay connects to this address, by which the rules know its connections. */

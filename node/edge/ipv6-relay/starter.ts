@@ -2,7 +2,7 @@
 // that is published over IPv6.
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { type Clock, every } from '../../base/clock.ts'
+import { type Clock, delay, every } from '../../base/clock.ts'
 import { CoalescedRun } from '../../base/coalesced-run.ts'
 import type { Startable } from '../../base/lifecycle.ts'
 import type { Logger } from '../../base/logger.ts'
@@ -26,6 +26,15 @@ import { ipv4Only, relayName, type RelaySettings } from './plan.ts'
 
 /** A program may begin to listen at any time. */
 const checkEveryMs = 10_000
+/** A relay that does not start must not keep IPv4 clients from its Pod. */
+const startTimeoutMs = 10_000
+const startPollMs = 100
+
+/** The relays of a node. */
+export interface Ipv6Relays extends Startable {
+  /** Resolves once the Pod, which has these addresses, has a relay or needs none. Never rejects. */
+  readonly whenRelayed: (pod: Pod, addresses: readonly string[]) => Promise<void>
+}
 
 interface RelayDeps {
   readonly informers: Informers
@@ -80,15 +89,16 @@ async function startRelay(settings: RelaySettings): Promise<number> {
 }
 
 /** Keeps the relays of the node `self` running. They stay when it stops. */
-export function ipv6Relays(deps: RelayDeps, self: string): Startable {
+export function ipv6Relays(deps: RelayDeps, self: string): Ipv6Relays {
   const { informers, clock, logger } = deps
   const ownPods = informers.of(pods, `spec.nodeName=${self}`)
   const due = new Map<string | undefined, Pod>()
   // By Pod UID. A relay that is still loading has no socket yet.
   const started = new Map<string | undefined, number>()
   const failed = (error: unknown): void => logger.warn('a relay for IPv6 could not be started', { error })
+  const isIpv6InUse = (): boolean => informers.of(nodes).cache.list().flatMap(interfaceAddresses).some(isIpv6)
   const run = async (): Promise<void> => {
-    const hasIpv6 = informers.of(nodes).cache.list().flatMap(interfaceAddresses).some(isIpv6)
+    const hasIpv6 = isIpv6InUse()
     for (const [uid, pid] of started) if (hasEnded(pid)) started.delete(uid)
     for (const [uid, pod] of due) {
       due.delete(uid)
@@ -102,8 +112,17 @@ export function ipv6Relays(deps: RelayDeps, self: string): Startable {
     due.set(pod.metadata.uid, pod)
     starting.changed()
   }
+  const awaitRelay = async (pod: Pod): Promise<void> => {
+    if (!hasDockerDefaults(pod) || !isIpv6InUse()) return
+    check(pod)
+    const untilMs = clock.bootMs() + startTimeoutMs
+    while (clock.bootMs() < untilMs && (await missingRelay(pod, deps)) !== undefined) await delay(clock, startPollMs)
+  }
   let unsubscribe: (() => void) | undefined
   return {
+    // The stored status may not have the addresses yet.
+    whenRelayed: (pod, addresses) =>
+      awaitRelay({ ...pod, status: { podIPs: addresses.map((ip) => ({ ip })) } }).catch(failed),
     start: async () => {
       const timer = every(clock, checkEveryMs, () => ownPods.cache.list().forEach(check))
       unsubscribe = together(

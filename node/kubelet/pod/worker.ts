@@ -64,6 +64,7 @@ export interface WorkerDeps extends EndingDeps, Pick<StatusWriterDeps, 'lease'>,
   /** While it is, nothing starts. */
   readonly isShuttingDown?: () => boolean
   readonly localReporter?: LocalReporter
+  readonly whenReachable?: (pod: Pod, addresses: readonly string[]) => Promise<void>
   readonly longestBackOffMs: number
   /** The Pod has ended and nothing of it is left. */
   readonly onGone: (podUid: string) => void
@@ -125,6 +126,7 @@ export class PodWorker implements StoppablePod {
     this.#prober = new Prober({
       clock: deps.clock,
       attempt: (probe, container, id) => probeAttempt(deps, probe, container, id, this.#view?.addresses[0] ?? deps.hostAddresses()[0] ?? '127.0.0.1'),
+      beforeReady: () => deps.whenReachable?.(this.#pod, this.#view?.addresses ?? []),
       onChange: () => {
         this.#reportHealth()
         this.wake()

@@ -13,6 +13,8 @@ export interface ProberDeps {
   readonly clock: Clock
   /** Carries out one attempt within the probe's own time limit. */
   readonly attempt: (probe: Probe, container: Container, containerId: string) => Promise<AttemptResult>
+  /** Awaited before a passed attempt counts for a container that is not ready. */
+  readonly beforeReady?: () => Promise<void> | undefined
   /** A verdict changed. */
   readonly onChange: () => void
   /** A probe failed once, passed with a warning, or found out nothing; for events. */
@@ -148,6 +150,7 @@ export class Prober {
   async #probe(id: string, running: Running, kind: ProbeKind, probe: Probe): Promise<void> {
     const isWaived = kind === 'readiness' && this.#deps.clock.wallMs() - running.startedMs >= running.readyAfterMs
     const result: AttemptResult = isWaived ? { ok: true, message: '' } : await this.#deps.attempt(probe, running.container, id)
+    if (kind === 'readiness' && result.ok && running.tallies.get(kind)?.passing !== true) await this.#deps.beforeReady?.()
     if (running.stopped) return
     this.#count(running.container.name, kind, result.isUnknown === true ? 'unknown' : result.ok ? 'successful' : 'failed')
     const ageMs = this.#deps.clock.wallMs() - running.startedMs

@@ -50,6 +50,22 @@ describe('kubelet / probes / prober', () => {
     for (let second = 0; second < 20; second++) await pass(1_000)
     deepEqual(health(), [true, true, 'Unhealthy'])
   })
+  it('is ready only when clients can reach the Pod, and does not ask that again', async () => {
+    const waiting: (() => void)[] = []
+    prober = new Prober({
+      clock,
+      attempt: () => Promise.resolve({ ok: true, message: '' }),
+      beforeReady: () => new Promise((resolve) => waiting.push(resolve)),
+      onChange: () => undefined,
+      onFailure: () => undefined,
+    })
+    follow({ readinessProbe: probe })
+    await pass(0)
+    deepEqual(health(), [true, false, undefined])
+    waiting.pop()?.()
+    for (let round = 0; round < 3; round++) await pass(2_000)
+    deepEqual([health(), waiting], [[true, true, undefined], []])
+  })
   it('passes an attempt with a warning, and records the warning', async () => {
     const events: string[] = []
     const recorder = { event: (_: unknown, ...words: readonly unknown[]) => events.push(words.join(' ')) }
