@@ -43,6 +43,8 @@ const maxSites = 200
 const concurrentSites = 16
 
 const trustedNodes = (world: World): readonly Node[] => withoutGuests(world.list(kinds.nodes) ?? [])
+/** Requests are counted by host, which several Ingresses of a namespace can share. */
+const trafficKey = ({ owner, host }: Target): string => `${owner.namespace}/${host}`
 const failed = (finding: Observation): CheckResult => ({ state: 'failed', finding })
 
 /** See the head of this file. */
@@ -50,7 +52,7 @@ export class SiteChecker {
   readonly #deps: CheckerDeps
   /** The sites that failed the last check. One failure alone may be a restart, and is not stored. */
   #failing: ReadonlySet<string> = new Set()
-  /** When each site last had another problem. The errors of that time are not reported a second time. */
+  /** By `trafficKey`: when it last had another problem. The errors of that time are not reported again. */
   readonly #troubledMs = new Map<string, number>()
 
   constructor(deps: CheckerDeps) {
@@ -74,16 +76,18 @@ export class SiteChecker {
     const before = checkResultsIn(world)
     const failing = new Set<string>()
     const slots = new Slots(concurrentSites)
+    const byHost = Map.groupBy(targets, trafficKey)
     const entries = targets.map(async (target) => {
       const { key } = target
       if (which === 'failing' && !this.#failing.has(key)) return [key, before[key]]
-      const result = await slots.run(() => this.#judge(target, traffic, world))
+      const isFirstOfHost = byHost.get(trafficKey(target))?.[0] === target
+      const result = await slots.run(() => this.#judge(target, isFirstOfHost ? traffic : [], world))
       if (result?.state === 'failed') failing.add(key)
       return [key, failing.has(key) && !this.#failing.has(key) ? before[key] : result]
     })
     const results = Object.fromEntries(await Promise.all(entries))
     this.#failing = failing
-    for (const key of this.#troubledMs.keys()) if (!(key in results)) this.#troubledMs.delete(key)
+    for (const key of this.#troubledMs.keys()) if (!byHost.has(key)) this.#troubledMs.delete(key)
     if (JSON.stringify(results) !== JSON.stringify(before)) await this.#store(JSON.stringify(results))
   }
 
@@ -103,10 +107,10 @@ export class SiteChecker {
       isExplained || url === undefined
         ? { state: 'skipped' }
         : await this.#look(new URL(url), target, wasReached, world)
-    if (isExplained || seen.state === 'failed') this.#troubledMs.set(key, this.#deps.clock.wallMs())
+    if (isExplained || seen.state === 'failed') this.#troubledMs.set(trafficKey(target), this.#deps.clock.wallMs())
     if (isExplained && before?.state !== 'failed') return before
     const own = traffic.find((site) => site.namespace === owner.namespace && site.host === (host || '*'))
-    const points = own?.points.filter(([atMs]) => atMs > (this.#troubledMs.get(key) ?? 0))
+    const points = own?.points.filter(([atMs]) => atMs > (this.#troubledMs.get(trafficKey(target)) ?? 0))
     const errorRate = errorRateOf(host, points ?? [])
     const { state, finding } = errorRate === undefined ? seen : failed(errorRate)
     // A note with a topic would be sent to the receivers.

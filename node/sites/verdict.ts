@@ -47,5 +47,5 @@ export function errorRateOf(host: string, points: readonly TrafficPoint[]): Obse
   const isOver = !visited.slice(-2).some((point) => bad.includes(point))
   if (isOver || bad.length < lasting.minutes || count < lasting.count) return undefined
   const cause = `At least ${lasting.percent}% of the requests for ${host || 'its hosts'} get a server error (5xx)`
-  return broken('site-error-rate', cause, 'The logs of its Pods should say why.')
+  return broken('site-error-rate', cause, 'The logs of the Pods that serve this host, at any path, should say why.')
 }

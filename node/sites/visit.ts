@@ -16,6 +16,8 @@ const answerTimeoutMs = 10_000
 const mostAddresses = 16
 /** More are taken for a loop. */
 const mostRedirects = 10
+/** As in Chromium. Node's default is less than Ingress passes on. */
+const maxHeaderSize = 256 * 1024
 
 /** An attempt, and where its first answer sends the visitor on to. */
 export interface Asked extends Attempt {
@@ -70,6 +72,7 @@ function ask(url: URL, { address, checkKey, cookies, signal }: Session): Promise
       ...(cookies.size === 0 ? {} : { cookie: [...cookies.values()].join('; ') }),
     },
     agent: false,
+    maxHeaderSize,
     signal,
   }
   const tls = { servername: isIP(hostOf(url)) === 0 ? hostOf(url) : '', rejectUnauthorized: false }

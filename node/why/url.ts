@@ -207,10 +207,11 @@ function certificateCauses(host: string, rule: Candidate): readonly Cause[] {
 }
 
 function handshakeCause({ address, failure }: Attempt, visit: Visit, world: World): Cause {
-  const remedy =
-    strangersIn(visit, world).length > 0
-      ? recordRemedy(visit.request.host, world)
-      : 'Does the key in the Secret belong to its certificate?'
+  const { host, isSecure } = visit.request
+  const ofCluster = isSecure
+    ? 'Does the key in the Secret belong to its certificate?'
+    : 'The site redirects to HTTPS, but has no certificate. Deploy with --email, or run `shoal acme setup`.'
+  const remedy = strangersIn(visit, world).length > 0 ? recordRemedy(host, world) : ofCluster
   return broken('url-tls-failed', `${address} fails the TLS handshake (${failure?.code})`, remedy)
 }
 

@@ -153,6 +153,22 @@ describe('sites / checker', function () {
     equal(await withErrors(0, 0, 90, 90, 90), 'passed')
   })
 
+  it('says that a site redirects to HTTPS without a certificate', async () => {
+    dns = [n1]
+    outcomes[n1] = { failure: { at: 'tls', code: 'EPROTO', port: 443 } }
+    await verdict()
+    match(site()?.causes[0]?.remedy ?? '', /redirects to HTTPS, but has no certificate/)
+  })
+
+  it('reports the errors of a host once if two Ingresses share it', async () => {
+    await cluster.apply('shop', ingress('webhooks', host, 'web', { path: '/hooks' }))
+    await cluster.says(['ing/webhooks', '-n', 'shop'], /^It serves .* and /)
+    points = [1, 2, 3].map((minute) => [minute, 100, 0, 50, 0])
+    await verdict()
+    const causes = sitesIn(storedWorld(deps())).flatMap((one) => one.causes)
+    equal(causes.filter(({ code }) => code === 'site-error-rate').length, 1)
+  })
+
   it('checks an HTTPRoute at its port, and a reserved name without DNS', async () => {
     await eventually('the kinds of Gateway API', () => bootstrapGatewayApi(cluster.api.transport()), 30_000)
     const object = (kind: string, spec: string): string =>

@@ -51,6 +51,11 @@ describe('sites / visit', () => {
     }
   })
 
+  it('accepts the large headers that Ingress passes on', async () => {
+    respond = (_, response) => response.writeHead(200, { link: 'x'.repeat(30_000) }).end()
+    equal((await visit()).status, 200)
+  })
+
   it('finds a loop, but not where a cookie ends it', async () => {
     const headers = { location: '/', 'set-cookie': 'seen=1; Path=/' }
     respond = (_, response) => response.writeHead(302, headers).end()
