@@ -10,7 +10,7 @@ import { readKinds } from './discovery.ts'
 import { selectedPath } from './objects.ts'
 import type { Item as Listed } from './objects.ts'
 
-export { claimDataOf, sitesIn, troublesOf, volumeRows, why, whyAll } from '../why/for-pages.ts'
+export { claimDataOf, rootProblems, sitesIn, troublesOf, volumeRows, why, whyAll } from '../why/for-pages.ts'
 
 /** Changes within this time are explained together. */
 const gatherMs = 500

@@ -1,5 +1,5 @@
 // What the dashboard asks of the explanations. Browsers get this file, with all that it imports, as one module. Pure.
-import { severityOf, rootCause } from './answer.ts'
+import { type Answer, type Cause, isWell, severityOf, rootCause, type Subject } from './answer.ts'
 import { whyClaim } from './claim.ts'
 import { kinds } from './kinds.ts'
 import { whyService } from './service.ts'
@@ -34,4 +34,27 @@ export function troublesOf(list: ListName, world: World): ReadonlyMap<string, st
       )
     }),
   )
+}
+
+/** The last link of a chain of causes. */
+export interface RootProblem {
+  readonly subject: Subject
+  readonly cause: Cause
+}
+
+function rootsOf({ subject, causes }: Answer): readonly RootProblem[] {
+  return causes.flatMap((cause) => {
+    if (cause.code === 'workload-stopped') return [{ subject, cause }]
+    if (cause.severity === 'note' || cause.severity === 'waiting') return []
+    const behind = (cause.behind ?? []).filter((answer) => !isWell(answer) || cause.code === 'service-stopped')
+    const deeper = behind.flatMap(rootsOf)
+    return deeper.length > 0 ? deeper : [{ subject, cause }]
+  })
+}
+
+/** What needs attention: each root cause once, however many objects suffer from it. */
+export function rootProblems(answers: readonly Answer[]): readonly RootProblem[] {
+  const keyOf = ({ subject, cause }: RootProblem): string =>
+    [subject.kind.kind, subject.namespace, subject.name, cause.cause].join('/')
+  return [...new Map(answers.flatMap(rootsOf).map((problem) => [keyOf(problem), problem])).values()]
 }

@@ -4,6 +4,7 @@ import { broken, waiting } from '../base/findings/finding.ts'
 import type { ContainerStatus, Pod } from '../objects/generated/core-v1.ts'
 import { hostPorts } from '../objects/pods/host-ports.ts'
 import { isPodActive, isPodReady, isPodTerminal, podCondition } from '../objects/pods/lifecycle.ts'
+import { allowsNode } from '../objects/pods/node-match.ts'
 import { oneOffLabel } from '../objects/pods/projects.ts'
 import { whyPod as ownCauses } from '../objects/pods/why.ts'
 import { claimsOf } from '../objects/volumes/claims.ts'
@@ -49,14 +50,19 @@ function claimCauses(pod: Pod, world: World): readonly Cause[] {
 }
 
 /** What a Pod says of itself is out of date if its Node is not heard of. */
-function nodeCauses({ spec }: Pod, world: World): readonly Cause[] {
-  const name = spec?.nodeName
+function nodeCauses(name: string | undefined, world: World): readonly Cause[] {
   const node = name === undefined ? 'hidden' : world.get(kinds.nodes, '', name)
   if (node === 'hidden') return []
   if (node === 'missing')
     return [broken('node-missing', `Its Node ${name} does not exist`, 'Correct nodeName, or leave it out.')]
   const isReady = node.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') === true
   return isReady ? [] : [leadingTo('node-failing', `Its Node ${name} is not Ready`, [whyNode(node, world)])]
+}
+
+/** If only one Node suits the Pod, the scheduler's reasons against the others are beside the point. */
+function pinnedNodeCauses(pod: Pod, world: World): readonly Cause[] {
+  const [only, other] = (world.list(kinds.nodes) ?? []).filter((node) => allowsNode(pod, node))
+  return other === undefined ? nodeCauses(only?.metadata.name, world) : []
 }
 
 function unplacedCauses(pod: Pod, world: World): readonly Cause[] {
@@ -73,6 +79,8 @@ function unplacedCauses(pod: Pod, world: World): readonly Cause[] {
   if (claims.length > 0) return claims
   const refusal = podCondition(pod, 'PodScheduled')
   if (refusal?.status === 'False') {
+    const ofNode = pinnedNodeCauses(pod, world)
+    if (ofNode.length > 0) return ofNode
     const isLasting = hasLasted(refusal.lastTransitionTime, longestSettlingMs, world.nowMs)
     return placementCauses(pod, refusal.message ?? '', world).map((cause) =>
       isLasting ? cause : { ...cause, severity: 'waiting' },
@@ -98,7 +106,7 @@ function placedCauses(pod: Pod, world: World): readonly Cause[] {
       : [...ownCauses(pod, world.eventsOf(pod, 'Killing'), world.nowMs), ...resizeNotes(pod)]
   }
   if (isPodTerminal(pod) || isPodReady(pod)) return own()
-  const ofNode = nodeCauses(pod, world)
+  const ofNode = nodeCauses(pod.spec?.nodeName, world)
   const isStarting = pod.status?.phase !== 'Running' && pod.metadata.deletionTimestamp === undefined
   // A Pod stays with its volume on a machine that is gone. The claim names that machine, and the ways out.
   const ofClaims = isStarting || ofNode.length > 0 ? claimCauses(pod, world) : []

@@ -2,14 +2,14 @@
 // needs attention.
 import { h, Fragment, type JSX } from 'preact'
 import type { Advice } from '../../base/findings/protection.ts'
-import type { Answer } from '../../why/answer.ts'
+import type { RootProblem } from '../../why/for-pages.ts'
 import type { Site } from '../../why/sites.ts'
 import { send } from '../api.ts'
 import { useExplained } from '../explained.ts'
 import type { Health } from '../health.ts'
 import { attempt } from '../parts/asking.ts'
 import { badge, card, empty, firstLines, link, where } from '../parts/pieces.ts'
-import { dismissal, isWell, rootCause, severityOf } from '../shared.ts'
+import { dismissal, isWell, severityOf } from '../shared.ts'
 import { backupHealth, backupsOfAll, projectsIn, useProtection } from '../parts/backups.ts'
 import { pageAbout, withCode } from './why.ts'
 
@@ -44,11 +44,11 @@ function toDoHealth(problems: number, advice: number): Health {
   return { tone: problems > 0 ? 'bad' : 'busy', word: `${problems + advice} open` }
 }
 
-function problemLine({ subject, causes }: Answer): JSX.Element {
-  const { cause, remedy = '' } = rootCause(causes) ?? {}
+function problemLine({ subject, cause: { cause, remedy } }: RootProblem): JSX.Element {
   const title = [link(pageAbout(subject), subject.name), where(subject.namespace, subject.kind.kind)]
-  const text = h('span', null, title, h('small', { class: 'trouble' }, cause), h('small', null, withCode(remedy)))
-  return h('li', { key: pageAbout(subject) }, text)
+  const trouble = h('small', { class: 'trouble' }, withCode(cause))
+  const text = h('span', null, title, trouble, h('small', null, withCode(remedy)))
+  return h('li', { key: pageAbout(subject) + cause }, text)
 }
 
 function adviceLine(advice: Advice, refresh: () => void): JSX.Element {
@@ -77,8 +77,8 @@ export function Summary({
   readonly isStale: boolean
 }): JSX.Element {
   const protection = useProtection()
-  const found = useExplained(namespace, ({ whyAll, sitesIn }, world) => ({
-    problems: whyAll([namespace], world).filter(({ causes }) => severityOf(causes) !== 'waiting'),
+  const found = useExplained(namespace, ({ rootProblems, whyAll, sitesIn }, world) => ({
+    problems: rootProblems(whyAll([namespace], world)),
     sites: sitesIn(world.surveying([namespace])),
   }))
   const problems = found?.problems ?? []
