@@ -1,4 +1,5 @@
 // The last lines of a deployment: where the project is reached, and what is left to do for that. Pure.
+import { someOf } from '../../base/many.ts'
 import type { PublishedPort } from '../../deploy/convert/types.ts'
 import type { Cause } from '../../why/answer.ts'
 import type { Certificate } from '../../why/certificate.ts'
@@ -92,7 +93,7 @@ export function notesOf({ sites, hasAccount, peers, ports }: Entrances): readonl
   // Where a certificate was tried, that has shown where the name leads.
   const untried = sites.filter(({ isNew, certificate }) => isNew && certificate.state === 'none')
   const unmanaged = untried.filter((site) => site.dns === undefined && site.lanAddress === undefined)
-  const names = [...new Set(unmanaged.map(({ host }) => host))].join(' and ')
+  const names = someOf([...new Set(unmanaged.map(({ host }) => host))])
   const dns =
     names === '' || peers.length === 0 ? [] : [`In DNS, ${names} must lead to the cluster: ${peers.join(', ')}`]
   const https =

@@ -1,7 +1,7 @@
 // `shoal deploy`, step by step: read the project, refuse what can be refused before anything is built, build, deploy,
 // and say where it is. Progress and warnings go to standard error; standard output has the addresses, or the YAML of
 // --dry-run.
-import { persistentVolumeClaims } from '../../client/resource-types.ts'
+import { persistentVolumeClaims, pods } from '../../client/resource-types.ts'
 import { findingText } from '../../deploy/compose/errors.ts'
 import { convert } from '../../deploy/convert/convert.ts'
 import { podSpecOf } from '../../deploy/convert/live.ts'
@@ -34,6 +34,7 @@ import { type Connection, withConnection } from './connection.ts'
 import { dataConcerns } from './data-concerns.ts'
 import { readEntrances } from './entrances.ts'
 import type { DeployFlags } from './flags.ts'
+import { guessedPortNotes } from './guessed-ports.ts'
 import { checkHostsStay, hostFlagsIn, hostFlagsText, withHostFlags } from './host-flags.ts'
 import { checkPullFlag, obtainImages } from './images.ts'
 import { manifestsOf } from './manifests.ts'
@@ -145,6 +146,8 @@ async function rollOutAndReport(
   say(`${subject} ${deployed.hasChanged ? 'is deployed' : 'is up to date'}`)
   const left = new Set((await readOwn({ client, namespace }, conversion)).map(keyOf))
   const removed = live.filter((object) => !left.has(keyOf(object)))
+  const { items: running } = await client.resource(pods).list({ namespace })
+  for (const note of guessedPortNotes(running)) context.err(note)
   for (const note of [...volumeNotes(namespace, deployed), ...lostAnnotations(removed), ...notesOf(entrances)])
     context.err(note)
   for (const address of addressesOf(entrances)) context.out(address)
