@@ -41,11 +41,12 @@ export function incidentLines(incident: Incident, timeText: (ms: number) => stri
   return [`${titleOf(problem)}, ${span}`, ...indented].map(safeLine)
 }
 
-/** The likeliest cause comes first: what the receiver knows already, then machines, and sites last. */
+/** The likeliest cause comes first: nodes, then what was told already, and sites last. */
 function byImportance(a: Incident, b: Incident): number {
   const rankOf = ({ problem }: Incident): number => Number(problem.namespace !== '') + Number(problem.isEffect)
   const isNew = ({ told }: Incident): number => Number(told.length === 0)
-  return isNew(a) - isNew(b) || rankOf(a) - rankOf(b)
+  const isNode = ({ problem }: Incident): number => Number(problem.kind === 'Node')
+  return isNode(b) - isNode(a) || isNew(a) - isNew(b) || rankOf(a) - rankOf(b)
 }
 
 function textOf(incidents: readonly Incident[]): string {
