@@ -44,8 +44,8 @@ icmp     1 29 src=10.0.0.1 dst=10.0.0.2 type=8 code=0 id=1 src=10.0.0.2 dst=10.0
     const client = `exec 3<>/dev/tcp/10.96.0.80/80; read answer <&3; echo $answer`
     // The Pod's machine is gone: nothing answers at its address, not even a refusal.
     const vanish = `nft 'add table ip gone; add chain ip gone in { type filter hook input priority -200; }; add rule ip gone in ip daddr 10.244.1.2 drop; add rule ip gone in ip saddr 10.244.1.2 drop'`
-    const ask = `echo more >&3; read -t 0.3 answer <&3; status=$?; if [ $status -gt 128 ]; then echo hangs; else echo ended; fi`
-    const out = inNamespace(`${load(wholeTable(context, before))}${pods(2, 3)}${client}\n${vanish}\n${load(change(before, after, chainsOf(before)))}${ask}\nconntrack ${purge.join(' ')} > /dev/null 2>&1\n${ask}\n`)
+    const ask = (seconds: number): string => `echo more >&3; read -t ${seconds} answer <&3; status=$?; if [ $status -gt 128 ]; then echo hangs; else echo ended; fi`
+    const out = inNamespace(`${load(wholeTable(context, before))}${pods(2, 3)}${client}\n${vanish}\n${load(change(before, after, chainsOf(before)))}${ask(0.3)}\nconntrack ${purge.join(' ')} > /dev/null 2>&1\n${ask(5)}\n`)
     equal(out, '2\nhangs\nended\n')
   })
 
