@@ -83,6 +83,13 @@ function portAudiences(ports: readonly OpenedPort[]): readonly string[] {
   })
 }
 
+/** A home router hands its name server to the nodes too. */
+function nameServerNote({ service, port, protocol }: OpenedPort): readonly string[] {
+  if (port !== 53 || protocol !== 'udp') return []
+  const risk = 'while it is down, they could neither notify you nor pull its image'
+  return [`If the nodes use ${service} as their name server, give them a second one: ${risk}.`]
+}
+
 function hostAudience({ host, path = '', audience, lanAddress, isNew }: Site): readonly string[] {
   const dns = isNew && lanAddress !== undefined ? [`In the LAN, ${host} must resolve to ${lanAddress}.`] : []
   return [...audienceNote(`${host}${path} is`, audience), ...dns]
@@ -107,6 +114,7 @@ export function notesOf({ sites, hasAccount, peers, ports }: Entrances): readonl
   const audiences = [...portAudiences(ports), ...sites.flatMap(hostAudience)]
   const notes = [
     ...audiences,
+    ...ports.flatMap(nameServerNote),
     ...refusals,
     ...unserved,
     ...sites.flatMap(dnsNotes),

@@ -36,6 +36,13 @@ describe('cli / deploying / addresses', () => {
     )
   })
 
+  it('advises a second name server for the nodes if a service publishes DNS', () => {
+    const dns = { service: 'pihole', protocol: 'udp', target: 53, through: 'ports', address: '192.0.2.1' } as const
+    const notesAt = (port: number) => notesOf(entrances({ sites: [], ports: [{ ...dns, port }] }))
+    match(notesAt(53).join(), /^If the nodes use pihole as their name server, give them a second one/)
+    deepEqual(notesAt(5353), [])
+  })
+
   it('lists ports before hosts, as URLs where they look like the web', () => {
     const port: PublishedPort = {
       service: 'web',
