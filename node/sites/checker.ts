@@ -1,7 +1,7 @@
 // Requests every site as a visitor would, and stores the results when they change. `shoal why`, the dashboard and
 // notifications read them there. docs/site-checks.md has the rules.
 import { accountName, acmeNamespace, readSettings } from '../acme/model/account.ts'
-import type { Clock } from '../base/clock.ts'
+import { type Clock, withTimeout } from '../base/clock.ts'
 import { about, note, type Observation } from '../base/findings/finding.ts'
 import { Slots } from '../base/slots.ts'
 import type { Client } from '../client/client.ts'
@@ -41,6 +41,8 @@ export interface CheckerDeps {
 /** Further sites are not checked. */
 const maxSites = 200
 const concurrentSites = 16
+/** A site that takes longer gives up its slot, or many that hang would delay the report by minutes. */
+const slotMs = 1_000
 
 const trustedNodes = (world: World): readonly Node[] => withoutGuests(world.list(kinds.nodes) ?? [])
 /** Requests are counted by host, which several Ingresses of a namespace can share. */
@@ -81,7 +83,12 @@ export class SiteChecker {
       const { key } = target
       if (which === 'failing' && !this.#failing.has(key)) return [key, before[key]]
       const isFirstOfHost = byHost.get(trafficKey(target))?.[0] === target
-      const result = await slots.run(() => this.#judge(target, isFirstOfHost ? traffic : [], world))
+      const { judging } = await slots.run(async () => {
+        const begun = this.#judge(target, isFirstOfHost ? traffic : [], world)
+        await withTimeout(this.#deps.clock, slotMs, begun, undefined)
+        return { judging: begun }
+      })
+      const result = await judging
       if (result?.state === 'failed') failing.add(key)
       return [key, failing.has(key) && !this.#failing.has(key) ? before[key] : result]
     })

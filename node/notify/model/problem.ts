@@ -33,6 +33,9 @@ export interface Sighting {
 export const titleOf = ({ kind, namespace, name }: Named): string =>
   `${kind} ${namespace === '' ? '' : `${namespace}/`}${name}`.trim()
 
+/** Whether it is an Ingress or a route. */
+export const isSite = ({ kind }: Named): boolean => kind === 'Ingress' || kind.endsWith('Route')
+
 /** A problem of an object. Its key lacks the code: a Pod that fails in one way after another has one problem. */
 export function problemOf({ kind, namespace, name }: Named, found: Observation): Problem {
   const key = `${kind}/${namespace}/${name}/${found.topic ?? ''}`

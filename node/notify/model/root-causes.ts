@@ -12,7 +12,7 @@ import type { Check } from '../../why/troubles.ts'
 import { whyJob } from '../../why/workload.ts'
 import { ifThere, type World } from '../../why/world.ts'
 import { firstDeploymentMs } from './limits.ts'
-import { problemOf, type Sighting, titleOf } from './problem.ts'
+import { isSite, problemOf, type Sighting, titleOf } from './problem.ts'
 
 /** A cause with the object that it is about. */
 interface Link {
@@ -62,8 +62,6 @@ function levelOf({ subject, cause }: Link): Sighting['level'] {
   return subject.kind === kinds.pods ? 'starting' : 'waiting'
 }
 
-const isSite = ({ kind }: Subject): boolean => kind === kinds.ingresses || kind.kind.endsWith('Route')
-
 function sightingsOfChain({ above, root }: Chain, world: World): readonly Sighting[] {
   if (awaitsWorkload(root, world)) return []
   const owner = ownerOf(namedOf(root.subject), world)
@@ -73,7 +71,7 @@ function sightingsOfChain({ above, root }: Chain, world: World): readonly Sighti
   const [top = root] = above
   const affected = ownerOf(namedOf(top.subject), world)
   if (titleOf(affected) === titleOf(owner)) return [{ level, problem }]
-  if (!isSite(top.subject)) return [{ level, problem: { ...problem, affects: [titleOf(affected)] } }]
+  if (!isSite(affected)) return [{ level, problem: { ...problem, affects: [titleOf(affected)] } }]
   // A site that goes down is news even if its cause is not, as when the last of three Pods fails too.
   const cause = `${top.cause.summary ?? top.cause.cause}, and fail because of ${titleOf(owner)}`
   const remedy = `\`shoal why -n ${affected.namespace}\` says what to do.`

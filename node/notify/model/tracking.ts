@@ -1,9 +1,9 @@
 // Decides from each look at the cluster which incidents start, end or come back. Pure.
 import { about, broken } from '../../base/findings/finding.ts'
 import { hasLasted, type History, type Incident, resolvedAtMs } from './history.ts'
-import { flappingMs, hold, joiningMs, maxOpenProblems } from './limits.ts'
+import { flappingMs, hold, joiningMs, maxOpenProblems, roundMs } from './limits.ts'
 import { isAboutAny } from './node-problems.ts'
-import { cluster, isNoQuorum, type Problem, problemOf, type Sighting, titleOf } from './problem.ts'
+import { cluster, isNoQuorum, isSite, type Problem, problemOf, type Sighting, titleOf } from './problem.ts'
 
 /** One look at the cluster. */
 export interface Look {
@@ -56,12 +56,32 @@ function started(problem: Problem, fromMs: number, last: Incident | undefined): 
   return { ...last, problem, toMs: undefined, ...relapse }
 }
 
+/**
+ * A site that hangs and then crashes has one outage with two problems. So a new incident takes over the time of one
+ * that it replaces, if that was too short for a message.
+ */
+function continuing(incident: Incident, earlier: readonly Incident[], { nowMs, sightings }: Look): Incident {
+  const { problem, fromMs } = incident
+  if (!isSite(problem)) return incident
+  const ofSite = earlier.filter((one) => titleOf(one.problem) === titleOf(problem))
+  const own = ofSite.find((one) => one.problem.key === problem.key)
+  const notBeforeMs = own === undefined ? 0 : resolvedAtMs(own)
+  const replaced = ofSite
+    .filter((one) => one.fromMs > notBeforeMs && one.fromMs < fromMs && resolvedAtMs(one) > fromMs)
+    .filter((one) => !sightings.some((seen) => seen.problem.key === one.problem.key))
+    .find((one) => one.told.length === 0 && !hasLasted(one, nowMs - roundMs))
+  if (replaced === undefined) return incident
+  const gapMs = Math.max(0, fromMs - (replaced.toMs ?? nowMs))
+  return { ...incident, fromMs: replaced.fromMs, pausedMs: replaced.pausedMs + gapMs }
+}
+
 /** The incidents that change, to be merged into the history, and what to pass with the next look. */
 export function track(
   { incidents }: History,
   seenBefore: FirstSeen,
-  { nowMs, hasQuorum, missing, sightings }: Look,
+  look: Look,
 ): { readonly changed: readonly Incident[]; readonly firstSeen: FirstSeen } {
+  const { nowMs, hasQuorum, missing, sightings } = look
   const latest = new Map(incidents.map((incident) => [incident.problem.key, incident]))
   const open = new Map([...latest].filter(([, { toMs }]) => toMs === undefined))
   const sinceOf = ({ key }: Problem): number => seenBefore.get(key) ?? nowMs
@@ -82,10 +102,14 @@ export function track(
   const change = (incident: Incident): void =>
     // The cluster's time can be set back, and the change must still win.
     void changed.push({ ...incident, changedMs: Math.max(nowMs, incident.changedMs + 1) })
+  const incidentOf = (problem: Problem): Incident => {
+    const own = started(problem, sinceOf(problem), latest.get(problem.key))
+    return continuing(own, [...latest.values()], look)
+  }
   for (const { problem, level } of present) {
     const incident = open.get(problem.key)
     open.delete(problem.key)
-    if (incident === undefined) change(started(problem, sinceOf(problem), latest.get(problem.key)))
+    if (incident === undefined) change(incidentOf(problem))
     // Later the text stays as it is: an age in it would cause a write in every round.
     else if (level === 'broken' && !hasLasted(incident, nowMs)) change({ ...incident, problem })
     else if (incident.problem.code === undefined && problem.code !== undefined && level !== 'starting')

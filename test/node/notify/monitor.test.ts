@@ -44,6 +44,28 @@ describe('notify / monitor', () => {
     deepEqual(peers.statuses, ['problem'])
   })
 
+  const ofSite = (topic: string): Sighting => ({
+    level: 'broken',
+    problem: { ...crashOf('web', topic), kind: 'Ingress', key: `Ingress/shop/web/${topic}` },
+  })
+
+  it('goes on counting when a site that hangs begins to crash', async () => {
+    await during(2.5, ofSite('hangs'))
+    await during(1, ofSite('crashes'))
+    deepEqual(peers.titles, ['Problem: Ingress shop/web: crashes'])
+    await during(10, ofSite('crashes'))
+    await during(10)
+    deepEqual(peers.statuses, ['problem', 'resolved'])
+  })
+
+  it('does not count the time for which a site worked between two problems', async () => {
+    await during(1, ofSite('hangs'))
+    await during(2)
+    await during(1, ofSite('crashes'))
+    await during(10)
+    deepEqual(peers.titles, [])
+  })
+
   it('tells of what waits for minutes', async () => {
     await during(3.5, { ...web, level: 'waiting' })
     deepEqual(peers.statuses, ['problem'])

@@ -30,6 +30,7 @@ describe('sites / checker', function () {
   let outcomes: Record<string, Outcome>
   let points: TrafficPoint[]
   let visits: string[]
+  let answering = Promise.resolve()
 
   const deps = () => ({ store: cluster.api.server.storage.store, objects: new SharedObjects(), clock: systemClock() })
   const site = () => sitesIn(storedWorld(deps())).find((one) => one.host === host)
@@ -64,6 +65,7 @@ describe('sites / checker', function () {
       visitors: () => ['n1', 'n2'],
       visit: async (node, { url, address }) => {
         visits.push(`${node} ${address} ${url}`)
+        await answering
         return { address, ...(outcomes[address] ?? good) }
       },
       traffic: async () => [{ namespace: 'shop', host, total: [0, 0, 0, 0, 0], points }],
@@ -180,6 +182,18 @@ describe('sites / checker', function () {
     outcomes[n1] = { ...good, status: 500 }
     await verdict()
     await cluster.says(['route/g', '-n', 'shop'], /^The check of http:\/\/g\.test:8001 fails\. It answers 500/)
+  })
+
+  it('asks all sites although many hang', async () => {
+    const names = Array.from({ length: 20 }, (_, at) => `many-${at}`)
+    await cluster.apply('shop', names.map((name) => ingress(name, `${name}.internal`, 'web')).join(''))
+    for (const name of names) await cluster.says([`ing/${name}`, '-n', 'shop'], /^It serves/)
+    const { promise, resolve } = Promise.withResolvers<void>()
+    answering = promise
+    const checking = checker.check('all')
+    await eventually('a visit of each', () => visits.filter((one) => one.includes('many-')).length === 20, 30_000)
+    resolve()
+    await checking
   })
 })
 
