@@ -14,6 +14,7 @@ import { inheritFromParent, startSuccessor } from './handover.ts'
 import { checkEveryMs, drainMostMs } from './limits.ts'
 import { type EdgeOrder, edgeProtocol, type EdgeReport, type EdgeSettings, receive, send } from './messages.ts'
 import { EdgeServers } from './servers.ts'
+import { dnsPortOf } from './successor-dns.ts'
 import { EdgeTelemetry } from './telemetry.ts'
 import { isDismissed, isOlderDaemonRunning } from './wanted.ts'
 
@@ -100,6 +101,7 @@ export class Edge {
         this.#inTurn(() => this.#servers.startDns())
         return this.#check()
       case 'replace':
+        this.#inTurn(() => this.#servers.openSuccessorDns(dnsPortOf(order.program)))
         return this.#replaceBy(order.program)
       case 'zone':
         return this.#inTurn(() => this.#servers.useZone(order.news))

@@ -6,6 +6,7 @@ import { ZoneCopy, type ZoneNews } from '../network/dns/zone-copy.ts'
 import type { IngressHost, IngressOrder } from '../ingress/proxy/host.ts'
 import type { Listeners } from '../network/listeners.ts'
 import type { EdgeReport, EdgeSettings, Pong } from './messages.ts'
+import { forgetRedirectedQueries } from './successor-dns.ts'
 import type { EdgeTelemetry } from './telemetry.ts'
 
 /** What the servers need of their process. */
@@ -30,6 +31,7 @@ export class EdgeServers {
   readonly #settings: EdgeSettings
   readonly #zone: ZoneCopy
   #dns: DnsServer | undefined
+  #successorDns: DnsServer | undefined
   #ingress: IngressHost | undefined
   #hasZone = false
   #knowsIngress = false
@@ -62,18 +64,31 @@ export class EdgeServers {
     this.#zone.apply(news)
     if (!news.isWhole) return
     this.#hasZone = true
+    // Only a daemon of this build sends a zone, so a rollback has been given up.
+    await this.#successorDns?.drain()
+    this.#successorDns = undefined
     await this.startDns()
   }
 
   /** Starts the DNS server if it has a zone and does not run yet. */
   async startDns(): Promise<void> {
     if (!this.#hasZone || this.servesDns) return
+    this.#dns = await this.#listenForDns(this.#settings.dnsPort)
+    if (this.servesDns) this.#deps.report({ kind: 'dns-listening' })
+  }
+
+  /** Also answers at the successor's port, if that is another; successor-dns.ts says why. */
+  async openSuccessorDns(port: number | undefined): Promise<void> {
+    if (!this.servesDns || port === undefined || port === this.#settings.dnsPort) return
+    this.#successorDns ??= await this.#listenForDns(port)
+  }
+
+  async #listenForDns(port: number): Promise<DnsServer | undefined> {
     const {
       listeners,
-      report,
       telemetry: { logger, dnsMetrics: metrics },
     } = this.#deps
-    const { dnsAddress: address, dnsPort: port } = this.#settings
+    const { dnsAddress: address } = this.#settings
     const dns = new DnsServer(
       { view: () => this.#zone, version: () => this.#zone.version, clock: systemClock(), logger, metrics, listeners },
       { address, port, upstreams: () => upstreamResolvers(address) },
@@ -82,10 +97,10 @@ export class EdgeServers {
       await dns.start()
     } catch (error) {
       logger.error('the DNS server cannot listen', { error })
-      return dns.stop()
+      await dns.stop()
+      return undefined
     }
-    this.#dns = dns
-    report({ kind: 'dns-listening' })
+    return dns
   }
 
   async useIngress(order: IngressOrder): Promise<void> {
@@ -105,6 +120,11 @@ export class EdgeServers {
 
   /** Gives up all ports, and resolves when what is open has ended. */
   async drain(): Promise<void> {
-    await Promise.all([this.#dns?.drain(), this.#ingress?.drain()])
+    await Promise.all([this.#drainDns(), this.#ingress?.drain()])
+  }
+
+  async #drainDns(): Promise<void> {
+    if (this.#successorDns !== undefined) await forgetRedirectedQueries(this.#settings, this.#deps.telemetry.logger)
+    await Promise.all([this.#dns?.drain(), this.#successorDns?.drain()])
   }
 }

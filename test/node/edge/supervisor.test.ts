@@ -175,6 +175,20 @@ describe('edge / supervisor', function () {
     equal(pid(), old)
   })
 
+  it("answers at a successor's other DNS port before that has a zone, until its own daemon is back", async () => {
+    const dnsPort = await reservePort()
+    const other = new Resolver({ tries: 1 })
+    other.setServers([`${loopback}:${dnsPort}`])
+    const answers = (): Promise<boolean> =>
+      other.resolve4(name).then(Boolean, expecting(['ECONNREFUSED', 'ETIMEOUT'], false))
+    const dns = { domain: 'cluster.local', dnsAddress: loopback, dnsPort }
+    startDaemon(await edgeProgram({ directory, dataDirectory, nodeName: 'a', ...dns }), [])
+    await eventually('an answer', answers, patienceMs)
+    startDaemon()
+    await eventually('the port to close', async () => !(await answers()), patienceMs)
+    ok(await serves())
+  })
+
   for (const signal of ['SIGKILL', 'SIGSTOP', 'SIGHUP']) {
     it(`another process serves after ${signal}`, async () => {
       const old = pid()
