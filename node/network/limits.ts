@@ -136,6 +136,8 @@ export const dnsSilentKeptMs = 30_000
 export const dnsDrainPollMs = 5
 /** How often an upgrade from 0.2.0 looks whether the new DNS server listens. */
 export const dnsMovePollMs = 100
+/** After this long it logs an error and begins again. The rules of 0.2.0 stay in force. */
+export const dnsMoveTimeoutMs = 60_000
 /** Answers that the DNS server keeps encoded until something changes; at one more it forgets them all. */
 export const dnsRememberedAnswers = 4_096
 /** Longer questions are answered anew each time. */

@@ -3,7 +3,7 @@
 import { dirname, resolve } from 'node:path'
 import { required } from '../../protocol/base/assert.ts'
 import { BackOff, shortBackOff } from '../base/back-off.ts'
-import { type Clock, delay, type Timer } from '../base/clock.ts'
+import { type Clock, type Timer } from '../base/clock.ts'
 import type { PortRange } from '../base/cluster-network.ts'
 import { broken, onNodes, type ReportedFinding } from '../base/findings/finding.ts'
 import type { Startable } from '../base/lifecycle.ts'
@@ -17,7 +17,7 @@ import { slicesByService } from '../client/slices-by-service.ts'
 import { listeningPorts, socketsAt } from '../platform/kernel/listening-ports.ts'
 import { ClientAddresses } from './clients/keeper.ts'
 import { FollowedZone } from './dns/followed-zone.ts'
-import { isAtFormerPort } from './dns/port.ts'
+import { isAtFormerPort, whenAtNewPort } from './dns/port.ts'
 import { fencedPods } from '../objects/pods/fence.ts'
 import { familyOf, podNetworkIpv6 } from '../objects/services/ip-families.ts'
 import { serviceNetworkIpv6 } from '../objects/services/service-ranges.ts'
@@ -27,7 +27,7 @@ import { probeFailed } from './errors.ts'
 import { findings, isTaken, waysFrom } from './examination.ts'
 import { hasIpv6 } from './ipv6.ts'
 import { addDnsAddress, keepKernel } from './kernel/reconcile.ts'
-import { dnsMovePollMs, retryDelayMs } from './limits.ts'
+import { retryDelayMs } from './limits.ts'
 import type { OverlayBackend } from './overlay/backend.ts'
 import { outsideInterface } from './overlay/outside.ts'
 import { Overlay } from './overlay/overlay.ts'
@@ -225,7 +225,7 @@ export class Network implements Startable {
     await this.#deps.informers.whenSynced()
     const stopServing = edge.serveZone(zone)
     try {
-      while (!this.#stopped && await isAtFormerPort(dnsAddress)) await delay(this.#deps.clock, dnsMovePollMs)
+      await whenAtNewPort(this.#deps.clock, dnsAddress, () => this.#stopped)
     } finally {
       stopServing()
     }

@@ -2,6 +2,8 @@
 // a network, or a Debian package, and use-proxy says how the machine reaches the outside.
 import { existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { dnsServerPort } from '../../objects/services/fixed-addresses.ts'
+import { requireDnsPort } from '../../platform/kernel/dns-port.ts'
 import { badArgument } from '../errors.ts'
 import { makeBundle, peerPackages } from '../installing/bundle.ts'
 import { makeDebianPackage } from '../installing/debian-package.ts'
@@ -33,6 +35,7 @@ export const installVerb = defineVerb({
   examples: ['./shoal install', './shoal install --root /mnt/image'],
   run: async (context, _args, flags) => {
     const root = rootOf('install', flags.root)
+    if (root === '/') await requireDnsPort(dnsServerPort)
     const progress = lineProgress(context.out, () => performance.now())
     const cniPlugins = pluginFolders.find((folder) => existsSync(join(folder, 'bridge'))) ?? pluginFolders[0]
     const options = { project: projectOf(context), node: context.node, root, cniPlugins }

@@ -45,4 +45,27 @@ describe('network / dns / port', function () {
       answer(seen)`)
     deepEqual(seen, [false, true, false])
   })
+
+  it('stops waiting for a successor that does not listen, and says why', () => {
+    const said = onOwnMachine(`${servers}
+      import { createSocket } from 'node:dgram'
+      import { requireDnsPort } from '${sources}/platform/kernel/dns-port.ts'
+      import { whenAtNewPort } from '${sources}/network/dns/port.ts'
+      const hurried = { ...clock, bootMs: () => 1000 * clock.bootMs() }
+      const outcome = (promise) => promise.then(() => 'fine', ({ message }) => message.split(': ')[1])
+      const ask = () => Promise.all([requireDnsPort(dnsServerPort), whenAtNewPort(hurried, dnsAddress, () => false)].map(outcome))
+      await serve('', 53, dnsAddress)
+      const said = [await ask()]
+      const other = createSocket('udp4')
+      await once(other.bind(dnsServerPort), 'listening')
+      said.push(await ask())
+      other.close()
+      await serve('', dnsServerPort, dnsAddress)
+      answer([...said, await ask()])`)
+    deepEqual(said, [
+      ['fine', 'its server has not started'],
+      ['another program uses it', 'another program uses it'],
+      ['fine', 'fine'],
+    ])
+  })
 })
