@@ -236,14 +236,16 @@ const add: Job = {
   command: 'mocha test/e2e/adding/cases.test.ts test/e2e/adding/processors.test.ts',
 }
 
+const machineImage: Job = { name: 'machine-image', command: 'test/machines/machines.sh image', cores: clusterCores }
+
 /** What `npm run release` builds, installed and uninstalled. */
 const release = testsIn('test/e2e/release').map((name) =>
   needsRoot({
     name: `release-${name}`,
     command: `mocha test/e2e/release/${name}.test.ts`,
     cores: 2,
-    after: [images.name],
-    obstacle: whyUnavailable(firstReleasedCommit),
+    after: name === 'upgrade' ? [sitePrograms.name, machineImage.name] : [images.name],
+    obstacle: whyUnavailable(name === 'upgrade' ? releasedCommit : firstReleasedCommit),
   }),
 )
 const workflows: Job = { ...condaPrograms, name: 'workflows', command: 'npm run -s check:workflows' }
@@ -292,7 +294,6 @@ const compose = needsRoot({
 })
 
 /** Whole machines are emulated, and need all of two cores. They share one folder and one network namespace. */
-const machineImage: Job = { name: 'machine-image', command: 'test/machines/machines.sh image', cores: clusterCores }
 const onWholeMachines = { cores: 2, after: [machineImage.name], lock: 'whole machines' }
 /** A job for each file: together they may take longer than one job is given. */
 const machines = testsIn('test/machines').map((name) =>

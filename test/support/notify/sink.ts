@@ -23,10 +23,15 @@ export interface Sink extends Disposable {
 const port = 8099
 
 /** Starts it beside the first machine. Needs root. */
-export async function startSink(cluster: TestCluster): Promise<Sink> {
+export function startSink(cluster: TestCluster): Promise<Sink> {
   const address = cluster.address('peer-1').replace(/\d+$/, String(yardHost))
+  return startSinkAt(String(yardPid(cluster.home)), address)
+}
+
+/** Starts it in the network namespace of a process. */
+export async function startSinkAt(pid: string, address: string): Promise<Sink> {
   const program = [process.execPath, join(import.meta.dirname, 'sink-main.ts'), address, String(port)]
-  const child = spawn('nsenter', ['-t', String(yardPid(cluster.home)), '-n', ...program], {
+  const child = spawn('nsenter', ['-t', pid, '-n', ...program], {
     stdio: ['pipe', 'pipe', 'inherit'],
   })
   const messages: Received[] = []
