@@ -3,7 +3,7 @@
 import { dirname, resolve } from 'node:path'
 import { required } from '../../protocol/base/assert.ts'
 import { BackOff, shortBackOff } from '../base/back-off.ts'
-import { type Clock, type Timer } from '../base/clock.ts'
+import type { Clock, Timer } from '../base/clock.ts'
 import type { PortRange } from '../base/cluster-network.ts'
 import { broken, onNodes, type ReportedFinding } from '../base/findings/finding.ts'
 import type { Startable } from '../base/lifecycle.ts'
