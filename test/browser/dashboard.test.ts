@@ -97,7 +97,7 @@ describe('browser / dashboard', () => {
 
   it('shows the peers, the leader and the broken link', async () => {
     const page = await at('/')
-    match(await page.getByRole('img', { name: /5 peers/ }).getAttribute('aria-label') ?? '', /leader amber, 1 broken links/)
+    match(await page.getByRole('img', { name: /5 nodes/ }).getAttribute('aria-label') ?? '', /leader amber, 1 broken links/)
     equal(await page.locator('.link.broken').count(), 1)
     await page.getByText('coral does not see ember').waitFor()
     await page.getByRole('row', { name: 'basil and coral through amber 38 ms' }).waitFor()

@@ -42,6 +42,8 @@ describe('e2e / sites / no quorum', () => {
       ok((await toldAgeSeconds()) > before)
       match((await doctor()).stdout, /no quorum: [^]*if one node or line fails/)
     })
+    // The kubeconfig leads to each node in turn, and the boxes never lost their quorum.
+    await site.settle()
     await until('the warning to end', async () => (await warning()) === '')
     doesNotMatch(await why(), /no quorum/)
   })

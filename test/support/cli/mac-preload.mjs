@@ -2,10 +2,13 @@
 // the file $MAC_FAULTS each native module, missing program and Linux path that is used, even if the error is handled.
 import { subscribe } from 'node:diagnostics_channel'
 import fs from 'node:fs'
-import { syncBuiltinESMExports } from 'node:module'
+import { createRequire, syncBuiltinESMExports } from 'node:module'
 import os from 'node:os'
 
 const note = (fault) => fs.appendFileSync(process.env.MAC_FAULTS, `${fault}\n`)
+
+// A real Mac has its own esbuild, with which a clone links its program again after a change.
+process.env.ESBUILD_BINARY_PATH = createRequire(import.meta.url).resolve(`@esbuild/linux-${process.arch}/bin/esbuild`)
 
 Object.defineProperty(process, 'platform', { value: 'darwin' })
 Object.defineProperty(process, 'arch', { value: process.arch === 'arm64' ? 'x64' : 'arm64' })
