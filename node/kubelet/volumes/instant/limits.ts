@@ -7,6 +7,10 @@ export const freezeMostMs = 10_000
  * another time.
  */
 export const freezeLeastMs = 10
+/** Under cgroup v1, a group that is not frozen after so many steps of about a millisecond is thawed and frozen again. */
+export const firstAttemptSteps = 50
+/** It stays thawed for this share of the failed attempt's steps, so that its processes get a CPU. */
+export const thawedStepsShare = 0.2
 /** A freeze waits this long for containers that are just being started; then that instant is given up. */
 export const startsPatienceMs = 30_000
 /** Containers whose Pods are gone are waited for so long, and looked at so often. */
