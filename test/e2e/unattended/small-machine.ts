@@ -241,8 +241,12 @@ export class SmallMachine {
     )
   }
 
-  async stop(): Promise<void> {
-    await this.unwatch()
+  /** Removes the cluster and its disk, also if the watch has failed. */
+  stop(): Promise<void> {
+    return this.unwatch().finally(() => this.#remove())
+  }
+
+  async #remove(): Promise<void> {
     const crashes = this.#cluster?.crashes() ?? []
     await this.#cluster?.local.close()
     await shoal(this.#home, 'down')
