@@ -46,6 +46,8 @@ const races = [
   /skip schedule deleting pod/,
   /waiting for (ephemeral volume|pod .* to be scheduled)/,
   /available: persistentvolumeclaim .* (not found|is being deleted)/,
+  // The real API server checks addresses against a cache that can lag behind its own allocation.
+  /is not allocated; repairing/,
 ]
 
 /** The lines, sorted. */
