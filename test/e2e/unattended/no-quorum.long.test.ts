@@ -1,5 +1,7 @@
 // What followers and guests say of the quorum: they pass on the answers of a full peer.
 import { equal, match } from 'node:assert/strict'
+import type { Node } from '../../../node/objects/generated/core-v1.ts'
+import { zoneOf } from '../../../node/objects/node-address.ts'
 import type { TestCluster } from '../../support/clusters/cluster.ts'
 import { eventually } from '../../support/eventually.ts'
 import { named, upWithFollowers } from './followers.ts'
@@ -8,8 +10,16 @@ describe('e2e / no quorum, through followers and guests', function () {
   this.timeout(400_000)
   let cluster: TestCluster
 
+  async function isOneSite(): Promise<boolean> {
+    const { items } = await cluster.get<{ items: Node[] }>('nodes')
+    const zones = new Set(items.map(zoneOf))
+    return zones.size === 1 && !zones.has(undefined)
+  }
+
   before(async () => {
     cluster = await upWithFollowers('--peers', '4', '--guests', '1')
+    // A node whose first paths were relayed has a site of its own until it has found the others in its LAN.
+    await eventually('all nodes to be in one site', isOneSite, 30_000)
   })
   after(() => cluster?.purge())
 
