@@ -19,6 +19,7 @@ import { apply, remove } from '../../../../node/deploy/rollout/writing.ts'
 import type { Volume } from '../../../../node/objects/generated/core-v1.ts'
 import type { ObjectMeta } from '../../../../node/objects/generated/meta-v1.ts'
 import { managerLabel, projectLabel } from '../../../../node/objects/pods/projects.ts'
+import { isolatedLabel } from '../../../../node/objects/services/isolated.ts'
 import { FakeApi } from '../../../support/api/fake-api.ts'
 
 const own = { [managerLabel]: 'shoal', [projectLabel]: 'shop' }
@@ -327,6 +328,11 @@ describe('deploy / rollout / removing', () => {
     const other = setUp(foreign, { namespace: { labels: {} } }).session
     await rejects(readOwn(other, conversionOf([])), { code: 'SHOAL_NAMESPACE_TAKEN' })
     await rejects(undeploy('shop', [], { ...other, holder: 'test' }), { code: 'SHOAL_NOT_DEPLOYED' })
+  })
+
+  it('does not deploy into an isolated namespace, even if it has the labels of the project', async () => {
+    const { session } = setUp([], { namespace: { labels: { ...own, [isolatedLabel]: 'true' } } })
+    await rejects(readOwn(session, conversionOf([])), { code: 'SHOAL_NAMESPACE_ISOLATED' })
   })
 
   it('replaces an object only for an immutable field, and never a volume', async () => {
