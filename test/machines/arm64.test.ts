@@ -21,6 +21,7 @@ describe('machines / arm64', () => {
   const machines = new WholeMachines({ system: 'arm64', cores: 1, memoryMiB: 1024 })
   const kubectl = machines.patientKubectl('m1', 600_000)
   before(() => machines.startWithArchive('m1', 'arm64'))
+  machines.printLogsOnFailure()
   after(() => machines.stop())
 
   it('installs from a read-only disk, and makes a cluster', async () => {

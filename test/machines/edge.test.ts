@@ -30,9 +30,7 @@ describe('machines / edge', () => {
     )
     await visits.goOn()
   })
-  afterEach(function () {
-    if (this.currentTest?.state === 'failed') process.stdout.write(run('journalctl --unit=shoal --lines=60 -o cat'))
-  })
+  machines.printLogsOnFailure()
   after(() => machines.stop())
 
   it('has the priority of the daemon for CPU and memory', () => {

@@ -35,6 +35,7 @@ describe('machines / nfs', () => {
     )
     kubectl = machines.kubectl('m1')
   })
+  machines.printLogsOnFailure()
   after(() => machines.stop())
 
   it('Pods write to a server by either family, and a path that is not there is named', async () => {

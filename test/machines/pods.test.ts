@@ -39,6 +39,7 @@ describe('machines / pods', () => {
       patienceMs,
     )
   })
+  machines.printLogsOnFailure()
   after(() => machines.stop())
 
   it('a Pod says why it gets no user namespace, and starts once the runtime is newer', async () => {

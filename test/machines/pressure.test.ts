@@ -63,10 +63,7 @@ describe('machines / pressure', () => {
       patienceMs,
     )
   })
-  afterEach(function () {
-    if (this.currentTest?.state === 'failed')
-      process.stdout.write(outside('journalctl --unit=shoal --lines=60 --output=cat; dmesg | tail -20'))
-  })
+  machines.printLogsOnFailure()
   after(() => machines.stop())
 
   it('the kernel bounds the processes of a Pod, and the memory and the processes of all', async () => {

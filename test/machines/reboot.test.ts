@@ -59,6 +59,7 @@ describe('machines / reboot', () => {
     )
     await podsRun()
   })
+  machines.printLogsOnFailure()
   after(() => machines.stop())
 
   it('a restart of the unit stops no Pod, and logind gives five minutes', async () => {

@@ -47,6 +47,7 @@ describe('machines / first steps', () => {
     await onLaptop('rm -r images; unset SHOAL_ACME_DNS_SERVER')
     await setting.addDnsRecord('other.example.org')
   })
+  machines.printLogsOnFailure()
   after(() => machines.stop())
 
   async function checkDockerAndUfw(): Promise<void> {

@@ -20,6 +20,7 @@ spec:
 describe('machines / ufw', () => {
   const machines = new WholeMachines()
   before(() => machines.startInstalled('m1'))
+  machines.printLogsOnFailure()
   after(() => machines.stop())
 
   it('a Pod resolves names while ufw lets in the documented ports only', async () => {

@@ -102,12 +102,16 @@ export class WholeMachines {
     this.#script(['bundle', archive])
   }
 
+  /** Adds a hook to the current suite that prints the logs after a failed test: `stop` removes them with the disks. */
+  printLogsOnFailure(): void {
+    const readLogs = (): string => this.#readAll('journalctl -u shoal -o cat --lines=60; dmesg | tail -20').join('\n')
+    afterEach(function () {
+      if (this.currentTest?.state === 'failed') process.stdout.write(readLogs())
+    })
+  }
+
   stop(): void {
-    // A machine that the test has switched off has no log to show.
-    const options = { encoding: 'utf8', timeout: 60_000, maxBuffer: 1 << 26, env: this.#environment } as const
-    const logs = this.#names.map(
-      (name) => spawnSync(script, ['on', name, 'journalctl -u shoal -o cat'], options).stdout,
-    )
+    const logs = this.#readAll('journalctl -u shoal -o cat')
     this.#script(['stop'])
     rmSync(this.#folder, { recursive: true })
     failOnCrashes(logs.flatMap(crashesIn))
@@ -141,6 +145,12 @@ export class WholeMachines {
   patientKubectl(name: string, patienceMs: number): (args: readonly string[], input?: string) => Promise<string> {
     return (args, input) =>
       eventually('a connection to the API', () => unlessUnconnected(() => this.kubectl(name)(args, input)), patienceMs)
+  }
+
+  /** What a command prints on each machine. One that the test has switched off prints nothing. */
+  #readAll(command: string): readonly string[] {
+    const options = { encoding: 'utf8', timeout: 60_000, maxBuffer: 1 << 26, env: this.#environment } as const
+    return this.#names.map((name) => spawnSync(script, ['on', name, command], options).stdout)
   }
 
   #boot(names: readonly string[]): void {

@@ -43,6 +43,7 @@ describe('machines / wireguard', () => {
     machines.run('m2', `shoal join ${invitation} || until shoal status; do sleep 5; done`)
     kubectl = machines.kubectl('m1')
   })
+  machines.printLogsOnFailure()
   after(() => machines.stop())
 
   it("Pods speak and logs come through the kernel's device, while the firewall guards other ports", async () => {
