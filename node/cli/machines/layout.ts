@@ -100,7 +100,9 @@ export function foreignEntry(entries: readonly string[]): string | undefined {
   const { home, ...places } = yardLayout('/')
   const own = new Set([...Object.values(places).map((path) => path.slice(home.length)), 'forward-was-off', 'relay.log'])
   if (entries.includes('yard.json')) return undefined
-  return entries.find((entry) => !own.has(entry) && !/^m[0-9]+$/.test(entry))
+  // An interrupted atomic write leaves its temporary file.
+  const isOwn = (entry: string): boolean => own.has(entry.replace(/\.new$/, ''))
+  return entries.find((entry) => !isOwn(entry) && !/^m[0-9]+$/.test(entry))
 }
 
 /** Most machines of one yard; the addresses above theirs are for Services. */

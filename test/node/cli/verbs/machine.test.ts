@@ -2,7 +2,7 @@
 // one is held by the clusters of test/e2e.
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { existsSync, mkdirSync } from 'node:fs'
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { TestCommand } from '../../../support/cli/command.ts'
 
@@ -58,6 +58,7 @@ describe('cli / verbs / machine', () => {
 
   it('down --purge removes what an up that was killed early left', async () => {
     for (const part of ['images', 'debian', 'm1']) mkdirSync(join(command.context.home, part), { recursive: true })
+    writeFileSync(join(command.context.home, 'yard.json.new'), '{')
     equal((await command.run('down', '--purge')).status, 0)
     equal(existsSync(command.context.home), false)
   })
