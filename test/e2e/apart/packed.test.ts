@@ -50,8 +50,8 @@ describe('e2e / installed by npm', function () {
   after(() => rmSync(folder, { recursive: true, force: true }))
 
   it('from a package file: up and demo', async () => {
-    await must('npm', 'pack', '--silent', '--pack-destination', folder, clone)
-    const command = await install('package', join(folder, 'shoal-0.2.0.tgz'))
+    const packageFile = await must('npm', 'pack', '--silent', '--pack-destination', folder, clone)
+    const command = await install('package', join(folder, packageFile.trim()))
     equal(existsSync(join(folder, 'package/lib/node_modules/shoal/test')), false)
     const home = freshHome()
     try {
