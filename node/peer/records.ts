@@ -92,7 +92,10 @@ export function putJson(key: string, value: unknown): Write {
   return { kind: 'put', key, value: Buffer.from(JSON.stringify(value)), terminating: false }
 }
 
-/** Holds while a key is as this state has it, or is not there as in this state. */
+/**
+ * Holds while a key has the revision that it has in this state, or is not there as in this state. Only writes of objects
+ * advance the revision, so this misses a rewrite of an internal key if no object was written since the key's last write.
+ */
 export function unchanged(store: Pick<StateReader, 'get'>, key: string): Condition {
   const row = store.get(key)
   return row === undefined ? { kind: 'absent', key } : { kind: 'version', key, version: row.revision }

@@ -328,7 +328,7 @@ export class Tunnel implements Startable {
     this.#isSampleDue = this.#hasMoved = false
     const peers = await this.#kernel.sample()
     if (peers === undefined) {
-      this.#deps.logger.warn("the tunnel's device is gone; making it again")
+      this.#deps.logger.warn("the tunnel's device is missing, changed or not responding; setting it up again")
       return this.#working.changed()
     }
     // wireguard-go would go on sending from an address that the machine no longer has.
