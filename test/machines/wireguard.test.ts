@@ -34,6 +34,15 @@ describe('machines / wireguard', () => {
     )
   }
 
+  function isApiReady(): boolean {
+    try {
+      return kubectl(['get', '--raw', '/readyz']) === 'ok'
+    } catch (error) {
+      if (!/Unable to connect|refused|Error from server/.test(String(error))) throw error
+      return false
+    }
+  }
+
   before(async () => {
     for (const name of ['m1', 'm2']) await machines.startInstalled(name)
     machines.run('m1', 'ufw allow proto tcp to any port 22,7447 && ufw allow from 192.168.77.1 && ufw --force enable')
@@ -87,6 +96,8 @@ describe('machines / wireguard', () => {
     }
     for (const name of ['m1', 'm2']) await until(`${name} to be back`, () => answers(name, 'test -e /run/back'))
     for (const name of ['m1', 'm2']) equal(answers(name, 'test -e /run/found'), true, name)
+    // The daemon notices that its first address is back, restarts, and only then gets a certificate for that address.
+    await until('the API at its first address', isApiReady)
     await podsSpeak()
   })
 })
