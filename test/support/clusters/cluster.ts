@@ -39,6 +39,15 @@ export const isCreated = ({ status, stderr }: CommandResult): boolean => status 
 export const rootless = process.getuid?.() !== 0
 
 const commandTimeoutMs = 150_000
+/** A machine behind a router needs over 10 s of two slow cores to start, and all machines share them. */
+const upTimeoutPerHomeMs = 25_000
+
+/** When `shoal up` with these arguments counts as hung. */
+function upTimeoutMs(args: readonly string[]): number {
+  const places = args.includes('--homes') ? args[args.indexOf('--homes') + 1] : undefined
+  const machines = places?.split(',').length ?? 0
+  return Math.max(commandTimeoutMs, machines * upTimeoutPerHomeMs)
+}
 
 /** Runs the launcher to its end; never throws for a failing command. */
 export function shoal(home: string, ...args: readonly string[]): Promise<CommandResult> {
@@ -46,9 +55,9 @@ export function shoal(home: string, ...args: readonly string[]): Promise<Command
 }
 
 /** The same of the checkout in `folder`. */
-function launch(folder: string, home: string, args: readonly string[]): Promise<CommandResult> {
+function launch(folder: string, home: string, args: readonly string[], timeoutMs?: number): Promise<CommandResult> {
   // While the test's cluster is stopped, a command must not find the developer's own.
-  return run(join(folder, 'shoal'), [...args], { ...process.env, SHOAL_HOME: home, KUBECONFIG: yardLayout(home).kubeconfig })
+  return run(join(folder, 'shoal'), [...args], { ...process.env, SHOAL_HOME: home, KUBECONFIG: yardLayout(home).kubeconfig }, undefined, timeoutMs)
 }
 
 export function run(file: string, args: readonly string[], environment = process.env, input?: string, timeoutMs = commandTimeoutMs): Promise<CommandResult> {
@@ -116,7 +125,7 @@ export class TestCluster {
   /** The daemons run what is in the checkout in `folder`, also after each of their restarts. */
   static async upFrom(folder: string, home: string, ...args: readonly string[]): Promise<TestCluster> {
     const startMs = performance.now()
-    const { status, stdout, stderr } = await launch(folder, home, ['up', ...args])
+    const { status, stdout, stderr } = await launch(folder, home, ['up', ...args], upTimeoutMs(args))
     if (status !== 0) {
       await shoal(home, 'down')
       throw new Error(`shoal up ended with ${status}; its folder ${home} is kept\n${stdout}${stderr}`)
