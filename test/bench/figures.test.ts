@@ -1,6 +1,8 @@
 // The form of benchmarks: bounds, what was not measured, and the two ways to print.
 import { deepEqual, equal, throws } from 'node:assert/strict'
-import { answer, benchOptions, count, describeFigures, type Figure, median, missed, ratio, shown, timer, timerSpread } from './figures.ts'
+import {
+  answer, benchOptions, count, describeFigures, type Figure, median, missed, ratio, shown, timer, timerSpread, withGoal,
+} from './figures.ts'
 import { bytesField } from './etcd-client.ts'
 import { longestGapSeconds } from './failover.ts'
 import { quantile, roundOf, runLoad } from './load.ts'
@@ -35,6 +37,18 @@ describe('bench / figures', () => {
       'lost           0       count  at most 0',
       'time       1.235 ms',
     ])
+  })
+
+  it('prints a missed goal beside the bound, and fails only by the bound', () => {
+    const cost = (value: number): Figure => withGoal(ratio('cost', value, { atMost: 3.5 }), { atMost: 2 })
+    const run = (value: number): readonly [number, ...string[]] => {
+      const lines: string[] = []
+      return [answer([cost(value)], benchOptions([]), (line) => lines.push(line)), ...lines]
+    }
+    deepEqual(run(2), [0, 'cost           2 x     ratio  at most 3.5     goal met: at most 2'])
+    deepEqual(run(2.6), [0, 'cost         2.6 x     ratio  at most 3.5     goal missed: at most 2'])
+    deepEqual(run(4), [1, 'cost           4 x     ratio  at most 3.5     MISSED  goal missed: at most 2'])
+    deepEqual(cost(2.6).goal, { atMost: 2, isMet: false })
   })
 
   it('gives programs the kind and a limit of every figure', () => {

@@ -14,7 +14,13 @@ export type Kind = 'ratio' | 'count' | 'timer'
 /** A limit with its kind. Rates and times that depend on the machine have the kind `none`, and only have to be measured. */
 export type Bound = ({ readonly kind: Kind } & Limit) | { readonly kind: 'none'; readonly atLeast: 0; readonly atMost?: never }
 
-export type Figure = { readonly name: string; readonly value: number; readonly unit: string } & Bound
+export type Figure = Bound & {
+  readonly name: string
+  readonly value: number
+  readonly unit: string
+  /** What Shoal should reach. Unlike the bound, it is only reported, and never fails a run. */
+  readonly goal?: Limit & { readonly isMet: boolean }
+}
 
 /** A figure without a bound. */
 export function shown(name: string, value: number, unit: string): Figure {
@@ -34,6 +40,14 @@ export function count(name: string, value: number, unit: string, limit: Limit): 
 /** A time that timers decide, or that passes in a simulation. */
 export function timer(name: string, value: number, unit: string, atMost: number): Figure {
   return { name, value: rounded(value), unit, kind: 'timer', atMost }
+}
+
+const isWithin = (value: number, limit: Limit): boolean =>
+  'atLeast' in limit ? value >= limit.atLeast : value <= limit.atMost
+
+/** The figure with a goal beside its bound. */
+export function withGoal(figure: Figure, goal: Limit): Figure {
+  return { ...figure, goal: { ...goal, isMet: isWithin(figure.value, goal) } }
 }
 
 /** How a benchmark was called. */
@@ -76,7 +90,7 @@ function numberOption(name: string, text: string | undefined): { readonly [name:
 
 /** Whether the figure is outside its bound. What could not be measured is NaN, and missed. */
 export function missed(figure: Figure): boolean {
-  return !('atLeast' in figure ? figure.value >= figure.atLeast : figure.value <= figure.atMost)
+  return !isWithin(figure.value, figure)
 }
 
 export function median(samples: readonly number[]): number {
@@ -95,19 +109,21 @@ export function timerSpread(name: string, samples: readonly number[], unit: stri
 /** Three digits after the point are more than any measurement here knows. */
 export const rounded = (value: number): number => Math.round(value * 1000) / 1000
 
-function describeBound(bound: Bound): string {
-  if (bound.kind === 'none') return ''
-  const limit = 'atMost' in bound ? `at most ${bound.atMost}` : `at least ${bound.atLeast}`
-  return `${bound.kind}  ${limit}`
-}
+const describeLimit = (limit: Limit): string =>
+  'atMost' in limit ? `at most ${limit.atMost}` : `at least ${limit.atLeast}`
+
+const describeBound = (bound: Bound): string => (bound.kind === 'none' ? '' : `${bound.kind}  ${describeLimit(bound)}`)
+
+const describeGoal = ({ goal }: Figure): string =>
+  goal === undefined ? '' : `goal ${goal.isMet ? 'met' : 'missed'}: ${describeLimit(goal)}`
 
 /** The figures as people read them, a line each. */
 export function describeFigures(figures: readonly Figure[]): readonly string[] {
   const width = Math.max(0, ...figures.map((figure) => figure.name.length))
   return figures.map((figure) => {
     const value = `${String(figure.value).padStart(10)} ${figure.unit.padEnd(4)}`
-    const verdict = missed(figure) ? 'MISSED' : ''
-    return [figure.name.padEnd(width), value, describeBound(figure).padEnd(21), verdict].join('  ').trimEnd()
+    const verdicts = [missed(figure) ? 'MISSED' : '', describeGoal(figure)].filter((verdict) => verdict !== '')
+    return [figure.name.padEnd(width), value, describeBound(figure).padEnd(21), ...verdicts].join('  ').trimEnd()
   })
 }
 

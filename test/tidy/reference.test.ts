@@ -59,6 +59,14 @@ describe('tidy / reference', () => {
     deepEqual(lines.filter((line) => line.length > 120), [])
   })
 
+  it('every figure in the README on performance is in docs/performance.md', () => {
+    const figuresOf = (text: string): readonly string[] => text.match(/\d+(?:[.,]\d+)*/g) ?? []
+    const [, section = ''] = /\n## Performance\n(.*?)\n## /s.exec(textOf('README.md')) ?? []
+    const known = figuresOf(textOf('docs/performance.md')).map((figure) => figure.replace(/^(1\.\d+)\.\d+$/, '$1'))
+    ok(figuresOf(section).length > 0)
+    deepEqual(figuresOf(section).filter((figure) => !known.includes(figure)), [])
+  })
+
   it('no link leads nowhere', () => {
     const broken = pages.flatMap((page) => linksOf(page).flatMap(({ file, heading }) => {
       const exists = existsSync(join(root, file)) && (heading === undefined || headingsOf(file).includes(heading))

@@ -11,7 +11,9 @@ const benches = ['api', 'backup', 'catchup', 'deploy', 'failover', 'heal', 'idle
 export const benchVerb = defineVerb({
   usage: 'bench <name>',
   summary: 'run a benchmark and check its bounds; needs a clone of the repository',
-  details: `Benchmarks: ${benches.join(', ')}. The exit status is 1 if a bound is missed.`,
+  details:
+    `Benchmarks: ${benches.join(', ')}. ` +
+    'The exit status is 1 if a result misses its bound, the regression limit. A missed goal is only reported.',
   flags: [
     ['--json', 'print every result and its bound as JSON'],
     ['--quick', 'run fewer rounds, to check that the benchmark works'],

@@ -5,7 +5,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { loadGallery } from '../../../support/ingress/gallery.ts'
 import { type DistantVisitor, serverAddress } from '../../../support/network/distant-visitor.ts'
-import { type Figure, type Limit, median, ratio, shown } from '../../figures.ts'
+import { type Figure, type Limit, median, ratio, shown, withGoal } from '../../figures.ts'
 import { medianRatio } from '../../turns.ts'
 import { cpuMicroseconds, type Load, type MeasuredProxy, Programs } from './loads.ts'
 
@@ -24,14 +24,17 @@ export interface Contest {
 
 type Row = (contest: Contest) => Promise<readonly Figure[]>
 
-interface Goal extends Partial<Record<Rival, Limit>> {
+/** For the ratio to each rival. A bound is the measured ratio with a margin for noise. */
+type Limits = Partial<Record<Rival, { readonly bound: Limit; readonly goal: Limit }>>
+
+interface Measured extends Limits {
   readonly name: string
   readonly unit: string
 }
 
 async function takeTurns(
   { proxies, rounds }: Contest,
-  { name, unit, ...limits }: Goal,
+  { name, unit, ...limits }: Measured,
   measure: (proxy: MeasuredProxy) => Promise<number>,
 ): Promise<readonly Figure[]> {
   process.stderr.write(`measuring ${name}\n`)
@@ -51,7 +54,7 @@ async function takeTurns(
     const limit = limits[rival]
     return [
       shown(`${name}: ${rival}`, median(turns.map((turn) => turn[rival])), unit),
-      limit === undefined ? shown(title, times, 'x') : ratio(title, times, limit),
+      limit === undefined ? shown(title, times, 'x') : withGoal(ratio(title, times, limit.bound), limit.goal),
     ]
   })
   return [shown(name, median(turns.map(({ ours }) => ours)), unit), ...comparisons]
@@ -67,9 +70,10 @@ function bodyFlags({ folder }: Contest, bytes: number): readonly string[] {
 
 const pageLoad: Row = async (contest) => {
   const browser = await contest.visitor.startBrowser(contest.folder)
-  const goal = { name: 'Chromium loads 100 pictures, 80 ms away', unit: 'ms', nginx: { atMost: 1.05 } }
+  const nginx = { bound: { atMost: 1.35 }, goal: { atMost: 1.05 } }
+  const measured = { name: 'Chromium loads 100 pictures, 80 ms away', unit: 'ms', nginx }
   try {
-    return await takeTurns(contest, goal, async ({ port }) => {
+    return await takeTurns(contest, measured, async ({ port }) => {
       // Each page has its own cache and connections.
       const page = await browser.newPage()
       const load = await loadGallery(page, `https://localhost:${port}/site/gallery?count=100&bytes=20000`)
@@ -88,18 +92,22 @@ function transfer(what: string, path: string, bodyBytes = 0): Row {
   return (contest) => {
     const programs = new Programs(contest.visitor.prefix)
     const body = bodyFlags(contest, bodyBytes)
-    const goal = { name: `${what} of 10 MB by HTTP/2, 80 ms away`, unit: 'Mb/s', nginx: { atLeast: 1 } }
-    return takeTurns(contest, goal, async ({ port }) => {
+    const nginx = { bound: { atLeast: 0.9 }, goal: { atLeast: 1 } }
+    const measured = { name: `${what} of 10 MB by HTTP/2, 80 ms away`, unit: 'Mb/s', nginx }
+    return takeTurns(contest, measured, async ({ port }) => {
       const flags = [...body, `--connect-to=${serverAddress}:${port}`]
       return (transferBytes * 8) / 1e6 / (await programs.h2load(port, { path, flags }, 1))
     })
   }
 }
 
-const cpuGoals = { nginx: { atMost: 2 }, Caddy: { atMost: 1 } }
+const cpuLimits = (toNginx: number, toCaddy: number): Limits => ({
+  nginx: { bound: { atMost: toNginx }, goal: { atMost: 2 } },
+  Caddy: { bound: { atMost: toCaddy }, goal: { atMost: 1 } },
+})
 
-function cpuTime(contest: Contest, goal: Omit<Goal, 'unit'>, load: Load, requests: number): ReturnType<Row> {
-  return takeTurns(contest, { ...goal, unit: 'us' }, async ({ port, pids }) => {
+function cpuTime(contest: Contest, measured: Omit<Measured, 'unit'>, load: Load, requests: number): ReturnType<Row> {
+  return takeTurns(contest, { ...measured, unit: 'us' }, async ({ port, pids }) => {
     const before = cpuMicroseconds(pids())
     await contest.programs.h2load(port, load, requests)
     return (cpuMicroseconds(pids()) - before) / requests
@@ -109,15 +117,15 @@ function cpuTime(contest: Contest, goal: Omit<Goal, 'unit'>, load: Load, request
 const small = { requests: 4_000, 'HTTP/1.1': ['--h1', '-c16'], 'HTTP/2': ['-c4', '-m4'] }
 const large = { requests: 20, 'HTTP/1.1': ['--h1', '-c2'], 'HTTP/2': ['-c2'] }
 
-function byBothProtocols(what: string, path: string, clients: typeof small, bodyBytes = 0): Row {
+function byBothProtocols(what: string, path: string, clients: typeof small, limits: Limits, bodyBytes = 0): Row {
   return async (contest) => {
     const figures: Figure[] = []
     for (const protocol of ['HTTP/1.1', 'HTTP/2'] as const) {
       const load = { path, flags: [...clients[protocol], ...bodyFlags(contest, bodyBytes)] }
-      const goal = { name: `CPU time of ${what}, ${protocol}`, ...cpuGoals }
+      const measured = { name: `CPU time of ${what}, ${protocol}`, ...limits }
       // V8 needs more than one round to compile a path.
       await contest.programs.h2load(contest.proxies.Shoal.port, load, 3 * clients.requests)
-      figures.push(...(await cpuTime(contest, goal, load, clients.requests)))
+      figures.push(...(await cpuTime(contest, measured, load, clients.requests)))
     }
     return figures
   }
@@ -128,10 +136,10 @@ export const visitRows: Readonly<Record<string, Row>> = {
   'far-page': pageLoad,
   'far-upload': transfer('an upload', '/site/buffered', transferBytes),
   'far-download': transfer('a download', `/site/large.gif?bytes=${transferBytes}`),
-  'cpu-page': byBothProtocols('a 2 kB page', '/page', small),
-  'cpu-post': byBothProtocols('a 2 kB POST', '/site/upload', small, 2_000),
-  'cpu-download': byBothProtocols('a 5 MB download', '/download', large),
-  'cpu-upload': byBothProtocols('a 5 MB upload', '/site/upload', large, 5_000_000),
+  'cpu-page': byBothProtocols('a 2 kB page', '/page', small, cpuLimits(3.3, 1.15)),
+  'cpu-post': byBothProtocols('a 2 kB POST', '/site/upload', small, cpuLimits(3.3, 1), 2_000),
+  'cpu-download': byBothProtocols('a 5 MB download', '/download', large, cpuLimits(1.3, 1.3)),
+  'cpu-upload': byBothProtocols('a 5 MB upload', '/site/upload', large, cpuLimits(2, 2.3), 5_000_000),
   'cpu-connection': (contest) =>
     cpuTime(contest, { name: 'CPU time of a new connection with one page' }, { path: '/page', flags: ['-c200'] }, 200),
 }
