@@ -61,14 +61,18 @@ const probeEveryMs = 50
 /** The title of a row's test. */
 export const titleOf = ({ command, needs = [], effect }: Guard): string => `${[command, ...needs].join(' ')}: ${effect}`
 
+const narrowedAttempts = ({ role, needs = [], unless = [] }: Guard): readonly Attempt[] =>
+  unless.map((flag) => ({ title: `with ${flag}`, flags: [...needs, flag], role }))
+
 /** The attempts that must have no effect. */
-export function refusedAttempts({ role, needs = [], unless = [] }: Guard): readonly Attempt[] {
+export function refusedAttempts(guard: Guard): readonly Attempt[] {
+  const { role, needs = [] } = guard
   const without = (flag: string): readonly string[] => needs.filter((other) => other !== flag)
   const lesserRoles = role === undefined ? [] : roles.slice(0, roles.indexOf(role))
   const declined = { title: 'after the answer no', flags: without('--yes'), role, answer: 'no' }
   return [
     ...lesserRoles.map((lesser) => ({ title: `as ${lesser}`, flags: needs, role: lesser })),
-    ...unless.map((flag) => ({ title: `with ${flag}`, flags: [...needs, flag], role })),
+    ...narrowedAttempts(guard),
     ...(needs.includes('--yes') ? [declined] : []),
     ...needs.toReversed().map((flag) => ({ title: `without ${flag}`, flags: without(flag), role })),
   ]
@@ -89,7 +93,13 @@ export async function answering<T>(answer: string | undefined, work: () => Promi
   }
 }
 
-async function outputOf(terminal: Terminal, guard: Guard, probe: Probe, attempt: Attempt): Promise<string> {
+/** How a command has ended. */
+interface Ending {
+  readonly status: number
+  readonly printed: string
+}
+
+async function endingOf(terminal: Terminal, guard: Guard, probe: Probe, attempt: Attempt): Promise<Ending> {
   const args = [...attempt.flags, ...(guard.args?.split(' ') ?? [])]
   const running = answering(attempt.answer, () => terminal.run(guard.command, args, attempt.role))
   const isRunning = async (): Promise<boolean> => (await Promise.race([running, delay(probeEveryMs)])) === undefined
@@ -99,18 +109,32 @@ async function outputOf(terminal: Terminal, guard: Guard, probe: Probe, attempt:
   const { status, out, err } = await running
   const printed = [...out, ...err].join('\n')
   notEqual(status, crashStatus, `it crashed ${attempt.title}: ${printed}`)
-  return printed
+  return { status, printed }
 }
 
 /** Asserts that the attempt has no effect. */
-export async function assertRefused(terminal: Terminal, guard: Guard, probe: Probe, attempt: Attempt): Promise<void> {
-  const printed = await outputOf(terminal, guard, probe, attempt)
-  deepEqual(await probe(printed), false, `it happened ${attempt.title}: ${printed}`)
+export async function assertRefused(terminal: Terminal, guard: Guard, probe: Probe, attempt: Attempt): Promise<Ending> {
+  const ending = await endingOf(terminal, guard, probe, attempt)
+  deepEqual(await probe(ending.printed), false, `it happened ${attempt.title}: ${ending.printed}`)
+  return ending
 }
 
 /** Asserts that the command has its effect with all that it needs. */
-export async function assertPermitted(terminal: Terminal, guard: Guard, probe: Probe): Promise<void> {
+export async function assertPermitted(terminal: Terminal, guard: Guard, probe: Probe): Promise<Ending> {
   const attempt = { title: 'with all that it needs', flags: guard.needs ?? [], role: guard.role }
-  const printed = await outputOf(terminal, guard, probe, attempt)
-  ok(await probe(printed), `it did not happen ${attempt.title}: ${printed}`)
+  const ending = await endingOf(terminal, guard, probe, attempt)
+  ok(await probe(ending.printed), `it did not happen ${attempt.title}: ${ending.printed}`)
+  return ending
+}
+
+/**
+ * Asserts that the effect is absent with each flag of `unless`, and present without. A command that fails because of
+ * the flag, as it does for flags that contradict each other, shows nothing of what the flag does.
+ */
+export async function assertFlagsPrevent(terminal: Terminal, guard: Guard, probe: Probe): Promise<void> {
+  const endings: Ending[] = []
+  for (const attempt of narrowedAttempts(guard)) endings.push(await assertRefused(terminal, guard, probe, attempt))
+  const without = await assertPermitted(terminal, guard, probe)
+  for (const { status, printed } of endings)
+    ok(status === 0 || status === without.status, `it only failed with the flag, with status ${status}: ${printed}`)
 }

@@ -21,17 +21,19 @@ function kubectl({ api }: NodeBench) {
   return createClient(api.server.transport({ ...administrator, extra })).resource(configMaps)
 }
 
-async function created(node: NodeBench, name: string): Promise<void> {
+/** Creates a ConfigMap in the namespace default, as kubectl would. */
+export async function created(node: NodeBench, name: string): Promise<void> {
   await kubectl(node).create({ metadata: { name, namespace: 'default', labels: { name } }, data: { text: 'first' } })
 }
 
-async function edited(node: NodeBench, name: string, by = kubectl(node)): Promise<Probe> {
+/** Edits it, and tells whether it changes after that. */
+export async function edited(node: NodeBench, name: string, by = kubectl(node)): Promise<Probe> {
   await by.patch(name, 'default', { data: { text: `private ${crypto.randomUUID()}` } })
   return node.changes(`/api/v1/namespaces/default/configmaps/${name}`)
 }
 
 /** Makes a folder and the file with the passphrase. Returns how to list the backups in that folder. */
-function backupsIn({ users }: NodeBench, folder: string): () => readonly string[] {
+export function backupsIn({ users }: NodeBench, folder: string): () => readonly string[] {
   mkdirSync(join(users.folder, folder))
   writeFileSync(join(users.folder, 'passphrase'), passphrase)
   return () => globSync(join(users.folder, folder, '*.backup'))
