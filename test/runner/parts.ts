@@ -177,6 +177,7 @@ const condaPrograms: Job = {
 }
 /** A job of its own, because no job of CI needs it. */
 const ntfy: Job = { ...condaPrograms, name: 'conda-ntfy', command: 'test/conda-programs.sh ntfy' }
+const rclone: Job = { ...condaPrograms, name: 'conda-rclone', command: 'test/conda-programs.sh rclone' }
 
 /** Programs of other Debian releases. No job of CI needs them either. */
 const otherVersions: Job = {
@@ -219,6 +220,7 @@ const kubernetes = clusterJobs('test/e2e/kubernetes', ['conda-strangers'])
 const unattended = clusterJobs('test/e2e/unattended', [])
   .map(withCoresItNeeds)
   .map((job) => (job.name === 'e2e-conda-receivers' ? { ...job, after: [ntfy.name] } : afterDownloads(job)))
+  .map((job) => (job.name === 'e2e-conda-rclone' ? { ...job, after: [sitePrograms.name, rclone.name] } : job))
   .map((job) => (job.name === 'e2e-other-programs.long' ? { ...job, after: [otherVersions.name] } : job))
   .map((job) => (job.name === 'e2e-conda-protect.long' ? { ...job, after: [wordpress.name, condaPrograms.name] } : job))
   .map(needsRoot)
@@ -378,6 +380,7 @@ export const allJobs: readonly Job[] = [
   sitePrograms,
   condaPrograms,
   ntfy,
+  rclone,
   otherVersions,
   wordpress,
   prometheusImage,

@@ -100,6 +100,10 @@ export class BucketPlace implements Place {
     return this.#doing(`remove ${name}`, (files) => files.delete(this.#access.prefix + name))
   }
 
+  keepsDeleted(): Promise<boolean> {
+    return this.#doing('read the settings', (files) => files.keepsDeleted(this.#access.prefix))
+  }
+
   async #list(prefix: string, isDeep: boolean): Promise<readonly Kept[]> {
     const { prefix: own } = this.#access
     const found = await this.#doing('list files', (files) => files.list(own + prefix, isDeep))

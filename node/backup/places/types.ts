@@ -47,4 +47,6 @@ export interface Place {
   remove(name: string): Promise<void>
   /** Removes a folder below with all that is in it. */
   removeBelow(folder: string): Promise<void>
+  /** Whether removed files go on taking space, as in a bucket with versioning. */
+  keepsDeleted?(): Promise<boolean>
 }

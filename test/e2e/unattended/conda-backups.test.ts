@@ -1,12 +1,13 @@
 // Backups against a real server of S3, SeaweedFS: what a bucket must bear, and a cluster that is destroyed with all its
 // machines. A new one has only the bucket and the passphrase, and goes on with objects and data.
-import { deepEqual, equal, match, rejects } from 'node:assert/strict'
+import { deepEqual, equal, match, ok, rejects } from 'node:assert/strict'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { buffer } from 'node:stream/consumers'
 import { openPlace } from '../../../node/backup/places/place.ts'
 import { inKeeper, printed, shoalWith, startKeeper } from '../../support/buckets/keepers.ts'
+import { BucketProxy, refusal } from '../../support/buckets/proxy.ts'
 import { Seaweed } from '../../support/buckets/seaweed.ts'
 import { bucketSuite, bytesOf } from '../../support/buckets/suite.ts'
 import { trialSuite } from '../../support/buckets/trial-suite.ts'
@@ -118,6 +119,46 @@ describe('e2e / backups in SeaweedFS', function () {
   describe('trial restores', () => trialSuite(() => openPlace('s3://backups/trial', seaweed.environment)))
 
   describe('seeding', () => seedingSuite(() => openPlace("s3://backups/anna's seeds (1+1)", seaweed.environment)))
+
+  describe('versioning', () => {
+    const enabled = '<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>'
+    const keeps = async (address: string) => (await openPlace(address, seaweed.environment)).keepsDeleted?.()
+    async function makeVersioned(bucket: string): Promise<void> {
+      ok((await seaweed.ask('PUT', `/${bucket}`)).ok)
+      ok((await seaweed.ask('PUT', `/${bucket}?versioning`, { body: enabled })).ok)
+    }
+
+    it('is noticed, unless a lifecycle rule removes the old versions of the backups', async () => {
+      await makeVersioned('versioned')
+      deepEqual([await keeps('s3://backups/home'), await keeps('s3://versioned/home')], [false, true])
+      const expiry = '<NoncurrentVersionExpiration><NoncurrentDays>7</NoncurrentDays></NoncurrentVersionExpiration>'
+      const rule = (prefix: string, status: string, action: string): string =>
+        `<Rule><ID>${prefix}</ID><Filter><Prefix>${prefix}/</Prefix></Filter><Status>${status}</Status>${action}</Rule>`
+      const uploads =
+        '<AbortIncompleteMultipartUpload><DaysAfterInitiation>1</DaysAfterInitiation></AbortIncompleteMultipartUpload>'
+      const rules = rule('home', 'Enabled', expiry) + rule('off', 'Disabled', expiry) + rule('up', 'Enabled', uploads)
+      const body = `<LifecycleConfiguration>${rules}</LifecycleConfiguration>`
+      ok((await seaweed.ask('PUT', '/versioned?lifecycle', { body })).ok)
+      const found = await Promise.all(['home', 'other', 'off', 'up'].map((prefix) => keeps(`s3://versioned/${prefix}`)))
+      deepEqual(found, [false, true, true, true])
+    })
+
+    it("is noticed at the first deletion if the keys may not read the bucket's settings", async () => {
+      await makeVersioned('guarded')
+      const proxy = new BucketProxy()
+      await proxy.start(seaweed.endpoint)
+      proxy.fault = async ({ url }, pass) => (url.search === '' ? pass() : refusal(403, 'AccessDenied'))
+      try {
+        const place = await openPlace('s3://guarded/home', { ...seaweed.environment, AWS_ENDPOINT_URL: proxy.endpoint })
+        await place.save('file', bytesOf('x'))
+        equal(await place.keepsDeleted?.(), false)
+        await place.remove('file')
+        equal(await place.keepsDeleted?.(), true)
+      } finally {
+        await proxy.stop()
+      }
+    })
+  })
 
   describe('the bucket', () => {
     bucketSuite({ environment: () => seaweed.environment, partBytes: 5 * 2 ** 20 })

@@ -133,6 +133,23 @@ export function bucketSuite(server: SuiteServer): void {
     })
   }
 
+  it('takes a range with the status 200 only if the response names that range', async () => {
+    const place = await open()
+    await place.save('file', bytesOf('0123456789'))
+    const read = async (): Promise<string> => String(await buffer(await place.open('file', { start: 2, end: 4 })))
+    proxy.fault = async () => ({ status: 200, headers: { 'content-range': 'bytes 2-4/10' }, body: '234' })
+    equal(await read(), '234')
+    for (const headers of [{}, { 'content-range': 'bytes 0-9/10' }, { 'content-range': 'bytes 2-9/10' }]) {
+      proxy.fault = async () => ({ status: 200, headers, body: '0123456789' })
+      await rejects(read(), failsWith(/does not support range requests/))
+    }
+  })
+
+  it('takes a server that does not implement versioning for one without, and asks it once', async () => {
+    proxy.fault = async () => refusal(501, 'NotImplemented')
+    deepEqual([await (await open()).keepsDeleted?.(), proxy.asked.length], [false, 1])
+  })
+
   it('reads numeric entities in listings', async () => {
     const place = await open("it's ü")
     await place.save('file', bytesOf('x'))

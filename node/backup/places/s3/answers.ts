@@ -17,7 +17,8 @@ export function rootOf(text: string): XmlElement | undefined {
   }
 }
 
-const childrenOf = (parent: XmlElement | undefined, name: string): readonly XmlElement[] =>
+/** The children of that name. */
+export const childrenOf = (parent: XmlElement | undefined, name: string): readonly XmlElement[] =>
   (parent?.children ?? []).filter((child) => child instanceof XmlElement).filter((child) => child.name === name)
 
 /** The text of the first child of that name; empty if there is none. */
@@ -78,7 +79,8 @@ const passing = new Set([
   'BadDigest',
   'XAmzContentSHA256Mismatch',
 ])
-const insufficientStorage = 507
+/** Not Implemented, and Insufficient Storage. */
+const lastingStatuses = [501, 507]
 const messageMostChars = 200
 
 /** An answer that is not the one that was asked for. */
@@ -106,7 +108,7 @@ function meaningOf({ status, root, otherRegion }: Unwanted, code: string): strin
 export function refusalOf(answer: Unwanted): Error {
   const { status, root } = answer
   const code = root?.name === 'Error' ? textIn(root, 'Code') : ''
-  const isBusy = status === 429 || (status >= 500 && status !== insufficientStorage)
+  const isBusy = status === 429 || (status >= 500 && !lastingStatuses.includes(status))
   const isCutOff = status < 300 && root === undefined
   const reason = `${meaningOf(answer, code)} (${`${status} ${code}`.trim()})`
   return placeRefused.make({ reason, code, isPassing: isBusy || isCutOff || passing.has(code) })

@@ -34,6 +34,8 @@ export class BucketClient {
   readonly #patience: Patience
   /** How far the server's clock is ahead of this machine's. */
   #skewMs = 0
+  /** The server has only hidden a file that was deleted. This tells of versioning even with keys for files alone. */
+  hasLeftDeleteMarker = false
 
   constructor(access: BucketAccess, patience = usualPatience) {
     this.#access = access
@@ -50,15 +52,16 @@ export class BucketClient {
     return this.#attempts(request, async (answer) => {
       const root = rootOf(await textOf(answer))
       if (root?.name === 'Error') throw this.#refusal(answer, root)
+      if (answer.headers['x-amz-delete-marker'] === 'true') this.hasLeftDeleteMarker = true
       return answer.headers.etag ?? ''
     })
   }
 
-  /** For a request that is answered by a document with this root. Any other answer is a failure. */
-  ask(request: BucketRequest, rootName: string): Promise<XmlElement> {
+  /** For a request that is answered by a document with one of these roots. Any other answer is a failure. */
+  ask(request: BucketRequest, ...rootNames: readonly string[]): Promise<XmlElement> {
     return this.#attempts(request, async (answer) => {
       const root = rootOf(await textOf(answer))
-      if (root?.name !== rootName) throw this.#refusal(answer, root)
+      if (root === undefined || !rootNames.includes(root.name)) throw this.#refusal(answer, root)
       return root
     })
   }

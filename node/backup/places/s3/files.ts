@@ -9,6 +9,7 @@ import type { ByteRange } from '../types.ts'
 import { completion, type Listing, type Page, pageIn, textIn } from './answers.ts'
 import { BucketClient, type Patience } from './client.ts'
 import { pathOfKey } from './signing.ts'
+import { keepsDeleted } from './versioning.ts'
 
 const partialContent = 206
 const refused = (reason: string): Error => placeRefused.make({ reason, code: '', isPassing: false })
@@ -39,6 +40,8 @@ export class BucketFiles {
     const begun = await this.#client.ask(
       { method: 'POST', key, query: { uploads: '' } },
       'InitiateMultipartUploadResult',
+      // As `rclone serve s3` calls it.
+      'InitiateMultipartUpload',
     )
     const uploadId = textIn(begun, 'UploadId')
     const tags: string[] = []
@@ -85,6 +88,9 @@ export class BucketFiles {
     const headers = range === undefined ? {} : { range: `bytes=${range.start}-${range.end}` }
     const answer = await this.#client.open({ method: 'GET', key, headers })
     if (range === undefined || answer.statusCode === partialContent) return answer
+    // `rclone serve s3` sends just the range and names it, but with the status 200.
+    const [, first, last] = /^bytes (\d+)-(\d+)\//.exec(answer.headers['content-range'] ?? '') ?? []
+    if (Number(first) === range.start && Number(last) <= range.end) return answer
     answer.destroy()
     throw refused('the server does not support range requests')
   }
@@ -104,6 +110,11 @@ export class BucketFiles {
       token = page.next
     } while (token !== undefined)
     return { files: pages.flatMap(({ files }) => files), folders: pages.flatMap(({ folders }) => folders) }
+  }
+
+  /** Whether deleting files below `prefix` frees no space. */
+  keepsDeleted(prefix: string): Promise<boolean> {
+    return keepsDeleted(this.#client, prefix)
   }
 
   /** Also when it is gone already. */
