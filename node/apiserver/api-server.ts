@@ -85,21 +85,21 @@ export interface ApiServerDeps {
   /** By the same table. */
   readonly isGuest: IsGuest
   readonly isFollower?: Rest['isFollower']
-  /** Without it all certificates of people count that an authority has signed. */
-  readonly judgePerson?: JudgePerson
+  /** Which certificates of people count, of those that an authority has signed. */
+  readonly judgePerson: JudgePerson
   /** Whether this peer knows that it was set back to a snapshot, and has not caught up. */
-  readonly isSetBack?: () => boolean
+  readonly isSetBack: () => boolean
   /** Without it only personal kubeconfigs are listed and revoked. */
-  readonly peerCredentials?: PeerCredentials
+  readonly peerCredentials: PeerCredentials | undefined
   /** How long the main thread has waited for a processor in all its life. Without it processors never count as short. */
   readonly mainWaitedMs?: () => number
   /** The release of Kubernetes that the cluster speaks now. */
   readonly release: () => Release
-  readonly featureLevel?: Rest['featureLevel']
+  readonly featureLevel: Rest['featureLevel']
   /** Whether a living peer runs the controllers, or the scheduler. */
   readonly isWorking: UnstoredDeps['isWorking']
   /** Where this peer keeps its audit log. Without it nothing is audited. */
-  readonly audit?: AuditPlace
+  readonly audit: AuditPlace | undefined
   /** Without it no image can be uploaded. */
   readonly images?: ImageUploads
   /** Runs the routes of the control socket. Without it they are not served. */
@@ -143,7 +143,7 @@ export class ApiServer implements Startable {
   constructor(deps: ApiServerDeps, options: ApiServerOptions) {
     this.#options = options
     this.#isMember = deps.isMember
-    this.#judge = deps.judgePerson ?? (() => undefined)
+    this.#judge = deps.judgePerson
     this.#logger = deps.logger.child('apiserver')
     this.storage = new Storage(deps)
     const rest = restOf(deps, this.storage, options)

@@ -49,7 +49,7 @@ export interface Rest {
   /** The release of Kubernetes that the cluster speaks now. */
   readonly release: () => Release
   /** The agreed feature level; above all that there are when absent. */
-  readonly featureLevel?: (() => number) | undefined
+  readonly featureLevel: () => number
 }
 
 /** Whether a Node's machine is a guest of the cluster, by the agreed table. */
@@ -88,7 +88,7 @@ export function admissionWorld(rest: Rest): AdmissionWorld {
     isGuest: rest.isGuest,
     isFollower: rest.isFollower,
     release: rest.release,
-    featureLevel: () => rest.featureLevel?.() ?? Number.POSITIVE_INFINITY,
+    featureLevel: rest.featureLevel,
     find: (group, resource, namespace, name) => findObject(rest, group, resource, namespace, name),
     all: (group, resource, namespace) => allObjects(rest, group, resource, namespace),
     ofKind: (apiVersion, kind) => {

@@ -79,7 +79,7 @@ export interface MemberParts {
   /** So many machines hold the state. */
   readonly holders?: number
   /** Has other peers take the images that would be lost with this one. Throws SHOAL_PEER_HOLDS_IMAGES. */
-  readonly handOverImages?: () => Promise<void>
+  readonly handOverImages: () => Promise<void>
   /** The images that no registry has. */
   readonly images?: OpenImages | undefined
   readonly survey?: SurveyFolder
@@ -147,7 +147,7 @@ export function memberRoutes(parts: MemberParts): ControlRoutes {
         if (isLastPeer(readPeers(store), name)) throw lastPeer.make({ name })
         const claims = isForced ? [] : await claimsAt(parts.client, name)
         if (claims.length > 0) throw peerHoldsVolumes.make({ peer: name, claims })
-        if (!isForced) await parts.handOverImages?.()
+        if (!isForced) await parts.handOverImages()
         await parts.leave()
       },
       // What `shoal doctor` on a follower does not see itself.

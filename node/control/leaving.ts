@@ -29,11 +29,11 @@ export async function takeDrainStep(client: Client, clock: Clock, node: string, 
 
 /** Completes a step on the node that leaves. Throws SHOAL_PEER_HOLDS_VOLUMES and SHOAL_PEER_HOLDS_IMAGES. */
 export async function withDataSafe(
-  node: string, request: DrainRequest, report: DrainReport, handOverImages: (() => Promise<void>) | undefined,
+  node: string, request: DrainRequest, report: DrainReport, handOverImages: () => Promise<void>,
 ): Promise<DrainReport> {
   const { claims = [], obstacles = [] } = report
   if (claims.length > 0) throw peerHoldsVolumes.make({ peer: node, claims })
-  if (request.step === 'check' && obstacles.length === 0) await handOverImages?.()
+  if (request.step === 'check' && obstacles.length === 0) await handOverImages()
   return report
 }
 

@@ -21,7 +21,7 @@ function wishOf(body: Requests['changes' | 'undo']['body'], nowMs: number): Wish
 }
 
 /** Routes about changes. What answers them is loaded with the first question: most peers are never asked. */
-export function changeRoutes(parts: DeskDeps & SessionDeps): ControlRoutes {
+export function changeRoutes(parts: Omit<DeskDeps, 'checkSuccessors'> & SessionDeps): ControlRoutes {
   const deps: DeskDeps = {
     ...parts,
     checkSuccessors: async (plan) => (await import('./undo-check.ts')).checkUndo(parts, plan),

@@ -32,9 +32,9 @@ export interface ControllerDeps {
   /** The `kid` of new service account tokens; those of other keys end before long. Undefined until it is known. */
   readonly tokenKeyId?: string | undefined
   /** Set while the cluster rehearses a restore and must not act on the outside. Afterwards all keys are added again. */
-  readonly rehearsal?: (() => Origin | undefined) | undefined
+  readonly rehearsal: () => Origin | undefined
   /** The agreed feature level. */
-  readonly featureLevel?: (() => number) | undefined
+  readonly featureLevel: () => number
   /** For how long Pods that say nothing tolerate an unreachable node; 0 when absent. */
   readonly defaultTolerationSeconds?: number | undefined
   /** The cluster's; `earlierNetwork` when absent. */

@@ -45,8 +45,8 @@ export interface ControllersDeps {
   readonly works: WorksView
   /** As in ControllerDeps. A controller that stands still is reported to it. */
   readonly health?: HealthView | undefined
-  /** As in ControllerDeps; where machines cannot be asked, none answers. */
-  readonly refuses?: ControllerDeps['refuses']
+  /** As in ControllerDeps. */
+  readonly refuses: ControllerDeps['refuses']
   /** PEM of the cluster's CA. */
   readonly rootCa: string
   /** As in `ControllerDeps`. */
@@ -56,9 +56,9 @@ export interface ControllersDeps {
   /** As in ControllerDeps. */
   readonly ranges?: ControllerDeps['ranges']
   /** As in ControllerDeps. */
-  readonly rehearsal?: ControllerDeps['rehearsal']
+  readonly rehearsal: ControllerDeps['rehearsal']
   /** As in ControllerDeps. */
-  readonly featureLevel?: ControllerDeps['featureLevel']
+  readonly featureLevel: ControllerDeps['featureLevel']
   /** As in ControllerDeps. */
   readonly defaultTolerationSeconds?: ControllerDeps['defaultTolerationSeconds']
   /** What other informers of this process hold. */
@@ -113,13 +113,13 @@ class ControllersTerm implements Term {
       agreedTimeMs: deps.agreedTimeMs,
       ranges: deps.ranges,
       rehearsal: () => {
-        const origin = deps.rehearsal?.()
+        const origin = deps.rehearsal()
         this.#hasRehearsed ||= origin !== undefined
         return origin
       },
       featureLevel: deps.featureLevel,
       defaultTolerationSeconds: deps.defaultTolerationSeconds,
-      refuses: deps.refuses ?? (() => Promise.resolve(false)),
+      refuses: deps.refuses,
       get rootCa() { return deps.rootCa },
       get tokenKeyId() { return deps.tokenKeyId },
       catalog,
@@ -205,7 +205,7 @@ class ControllersTerm implements Term {
   }
 
   #followRehearsal(): void {
-    if (!this.#hasRehearsed || this.#deps.rehearsal?.() !== undefined) return
+    if (!this.#hasRehearsed || this.#deps.rehearsal() !== undefined) return
     this.#hasRehearsed = false
     for (const [controller, queue] of this.#queues) this.#watchAgain(controller, queue)
   }

@@ -110,7 +110,7 @@ export async function runGuest(deps: MemberDeps, options: Settings, address: str
       moveVolumesOff: async ({ body }) => moveOffGuest(peer, body.begins),
       drain: async ({ body }) => {
         if (peer.removed()) return {}
-        const handOver = keepsImages(file) ? () => imageKeeper.handOver() : undefined
+        const handOver = async (): Promise<void> => (keepsImages(file) ? imageKeeper.handOver() : undefined)
         return withDataSafe(name, body, await drainGuest(peer, body), handOver)
       },
       leave: async ({ body }) => {

@@ -8,11 +8,11 @@ import { writeFileAtomic } from '../platform/files/atomic-write.ts'
 /** The version, in memory and on disk. */
 export class ObservedVersion {
   readonly #path: string
-  readonly #flushState: (() => Promise<unknown>) | undefined
+  readonly #flushState: () => Promise<unknown>
   #observed = 0
   #saved = 0
 
-  constructor(dataDirectory: string, flushState?: () => Promise<unknown>) {
+  constructor(dataDirectory: string, flushState: () => Promise<unknown>) {
     this.#flushState = flushState
     this.#path = join(dataDirectory, 'observed-version')
   }
@@ -36,7 +36,7 @@ export class ObservedVersion {
     const version = this.#observed
     if (version === this.#saved) return
     // Without a quorum, a state that a power cut has left behind this version would never reach it.
-    await this.#flushState?.()
+    await this.#flushState()
     await writeFileAtomic(this.#path, String(version))
     this.#saved = version
   }

@@ -43,13 +43,13 @@ export interface KubeletDeps {
   /** Resolves true when this peer's own rules no longer lead to the address, false after `timeoutMs`. */
   readonly waitEndpointOut: (address: string, timeoutMs: number) => Promise<boolean>
   /** Resolves to undefined when network policies hold for a new Pod with these addresses, and to why they don't otherwise: then its containers wait. */
-  readonly admitPod?: (uid: string, addresses: readonly string[], needsIsolation: boolean) => Promise<string | undefined>
+  readonly admitPod: (uid: string, addresses: readonly string[], needsIsolation: boolean) => Promise<string | undefined>
   /** Whether the cluster rehearses a restore, in which no Pod may act on the outside. */
-  readonly isRehearsal?: () => Promise<boolean>
+  readonly isRehearsal: () => Promise<boolean>
   /** Tells this machine's network how its Pods are. */
   readonly localReporter?: LocalReporter
   /** Resolves when the local copy of the state, as it is now, would survive a power cut. */
-  readonly flushState?: () => Promise<unknown>
+  readonly flushState: () => Promise<unknown>
   /** The next sandbox should get this address, if it is free. */
   readonly preferAddress?: (address: string) => void
   /** Writes an archive of an image that was loaded on another peer into `file`; false when no peer that was asked has it. */
@@ -61,7 +61,7 @@ export interface KubeletDeps {
   /** Where a package of Shoal lies that other peers may have; undefined when it is not here. */
   readonly packageFile?: (hash: string) => string | undefined
   /** Tells how long the folders of deleted volumes are needed. */
-  readonly undoReach?: UndoReach
+  readonly undoReach: UndoReach
   readonly copyWithData: CopyWithData
   /** Answers requests for the repositories that have copies of volumes. Without it this machine holds none. */
   readonly serveCopies?: ServeCopies
@@ -80,7 +80,7 @@ export interface KubeletDeps {
   /** Further annotations of the Node. */
   readonly annotations?: () => { readonly [name: string]: string }
   /** While the machine shuts down, nothing starts. */
-  readonly isShuttingDown?: () => boolean
+  readonly isShuttingDown: () => boolean
 }
 
 /** What of a Node may change when its machine moves. */

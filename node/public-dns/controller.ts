@@ -126,7 +126,7 @@ export class DnsController implements Controller {
     const before = draft.status
     const { revision } = settings
     const mistake = settingsMistake(settings)
-    if (mistake !== undefined || (featureLevel?.() ?? servingLevel) < servingLevel) {
+    if (mistake !== undefined || featureLevel() < servingLevel) {
       const problem = mistake === undefined ? upgradeNeeded : invalidSettings(mistake)
       draft.set({ revision, problem })
       await draft.save()

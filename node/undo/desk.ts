@@ -42,7 +42,7 @@ export interface DeskDeps {
   readonly transport: (session: string, user: string) => Transport
   readonly clock: Clock
   /** Throws if the plan stops a service whose successor could not start. Returns whether it stops any. */
-  readonly checkSuccessors?: (plan: UndoPlan) => Promise<boolean>
+  readonly checkSuccessors: (plan: UndoPlan) => Promise<boolean>
 }
 
 const definitions = '/registry/apiextensions.k8s.io/customresourcedefinitions/'
@@ -102,7 +102,7 @@ export class ChangeDesk {
     }: { readonly isForced: boolean; readonly isDone: boolean; readonly user?: string | undefined },
   ): Promise<UndoView> {
     const first = await this.#plan(wish, isForced)
-    const wasChecked = isDone && !isForced && (await this.#deps.checkSuccessors?.(first.plan))
+    const wasChecked = isDone && !isForced && (await this.#deps.checkSuccessors(first.plan))
     // A pull may take minutes, in which objects change.
     const { plan, selection, kinds, lost, isThere } = wasChecked === true ? await this.#plan(wish, isForced) : first
     const steps =

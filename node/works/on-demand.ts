@@ -15,6 +15,6 @@ export function onDemand(
   const controller = standIn(name, (onNeed) => settings.onChange(onNeed), load)
   return {
     ...controller,
-    reconcile: async (key, signal) => (rehearsal?.() === undefined ? controller.reconcile(key, signal) : settled),
+    reconcile: async (key, signal) => (rehearsal() === undefined ? controller.reconcile(key, signal) : settled),
   }
 }

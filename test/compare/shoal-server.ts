@@ -16,6 +16,7 @@ import { ApiFixture } from '../support/api/api-fixture.ts'
 import { HandMembership, HandTakeover } from '../support/controllers/control-plane.ts'
 import { ManualClock } from '../support/manual-clock.ts'
 import { Server } from './server.ts'
+import { ordinaryCluster } from '../support/ordinary.ts'
 
 /** By the names under which the real ones write. */
 const innerControllers: ReadonlyMap<string, ControllerFactory> = new Map([
@@ -29,12 +30,12 @@ function run(fixture: ApiFixture, name: string, make: ControllerFactory): () => 
   const shared = { client: createClient(transport), clock: systemClock(), logger: silentLogger }
   const informers = new Informers(shared, { freeze: true })
   const controller = make({
+    ...ordinaryCluster,
     ...shared,
     informers,
     membership: new HandMembership(new ManualClock()),
     takeover: new HandTakeover(),
     agreedTimeMs: () => Date.now(),
-    refuses: () => Promise.resolve(false),
     rootCa: fixture.authority.certificate,
     catalog: discoveredCatalog(transport, shared.clock),
     events: (component) => createEventRecorder({ ...shared, random: seededRandom(1), metrics: noMetrics }, component),

@@ -23,6 +23,7 @@ import { ApiFixture } from '../support/api/api-fixture.ts'
 import { HandMembership, HandTakeover, HandWorks } from '../support/controllers/control-plane.ts'
 import { eventually } from '../support/eventually.ts'
 import { ManualClock } from '../support/manual-clock.ts'
+import { ordinaryCluster } from '../support/ordinary.ts'
 
 const webDeployment = (image: string): Deployment => ({
   metadata: { name: 'web', namespace: 'default' },
@@ -61,7 +62,12 @@ describe('integration / control loops on the real API', function () {
     const shared = {
       transport: () => fixture.controllersTransport(), clock: systemClock(), logger: reportingLogger(silentLogger), metrics: noMetrics, random: seededRandom(1), membership, takeover: new HandTakeover(), works, freeze: true,
     }
-    parts = [createControllers({ features: loopFeatures, ...shared, rootCa: 'PEM', agreedTimeMs: () => Date.now() }), createScheduler({ ...shared, features: loopFeatures })]
+    parts = [
+      createControllers({
+        ...ordinaryCluster, features: loopFeatures, ...shared, rootCa: 'PEM', agreedTimeMs: () => Date.now(),
+      }),
+      createScheduler({ ...shared, features: loopFeatures }),
+    ]
     for (const part of parts) await part.start()
   }
 

@@ -23,6 +23,7 @@ import { FakeApi } from '../support/api/fake-api.ts'
 import { testOptions } from '../support/kubelet/kubelet-bench.ts'
 import { testCertificates } from '../support/identity/test-certificates.ts'
 import type { TestCertificates } from '../support/identity/test-certificates.ts'
+import { ordinaryMachine } from '../support/ordinary.ts'
 
 
 interface Answer {
@@ -39,6 +40,7 @@ describe('integration / kubelet on containerd', function () {
   const api = new FakeApi()
 
   const make = (): Kubelet => createKubelet({
+    ...ordinaryMachine,
     copyWithData,
     lease: new HandLease(), takeover: new HandTakeover(), transport: api, volumeTransport: api, runtime, clock: systemClock(), logger: silentLogger, metrics: noMetrics, random: seededRandom(1),
     endpointsWithdrawn: () => Promise.resolve(), rulesInForce: () => Promise.resolve(), waitEndpointOut: () => Promise.resolve(true), networkReady: () => true,

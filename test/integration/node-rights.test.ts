@@ -27,6 +27,7 @@ import { HandLease, HandTakeover } from '../support/controllers/control-plane.ts
 import { eventually } from '../support/eventually.ts'
 import { FakeRuntime } from '../support/kubelet/fake-runtime.ts'
 import { testOptions } from '../support/kubelet/kubelet-bench.ts'
+import { ordinaryMachine } from '../support/ordinary.ts'
 
 describe('integration / a kubelet has what it needs from the rights of a node', function () {
   this.timeout(60_000)
@@ -62,6 +63,7 @@ describe('integration / a kubelet has what it needs from the rights of a node', 
     runtime.addImage('docker.io/library/busybox:latest')
     kubelet = createKubelet(
       {
+        ...ordinaryMachine,
         copyWithData,
         lease: new HandLease(),
         takeover: new HandTakeover(),

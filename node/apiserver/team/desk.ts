@@ -94,7 +94,7 @@ export async function answerProviders({ rest, authenticator }: TeamDeskDeps, cal
       }
     }),
   )
-  const supportsClientSecrets = (rest.featureLevel?.() ?? servingLevel) >= servingLevel
+  const supportsClientSecrets = rest.featureLevel() >= servingLevel
   return answerOf({
     providers,
     supportsClientSecrets,

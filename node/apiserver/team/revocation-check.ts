@@ -26,7 +26,7 @@ export interface RevocationCheckDeps {
   readonly clock: Clock
   readonly logger: Logger
   /** Whether other peers have told this one of a rollback from which it has not caught up. */
-  readonly isSetBack?: (() => boolean) | undefined
+  readonly isSetBack: () => boolean
 }
 
 export class RevocationCheck {
@@ -50,7 +50,7 @@ export class RevocationCheck {
     const known = revocationOf(storage.store, user)
     if (id === undefined || known !== undefined) return known
     const isCurrent = clock.bootMs() < this.#last.untilMs ? this.#last.isCurrent : await this.#catchUp()
-    if (isSetBack?.() === true && !(await this.#catchUp())) throw serviceUnavailable(setBackText)
+    if (isSetBack() && !(await this.#catchUp())) throw serviceUnavailable(setBackText)
     const refusal = revocationOf(storage.store, user)
     if (refusal === undefined && !isCurrent && this.#unchecked.size < uncheckedMost) {
       // Its tokens are revoked apart from a credential itself.

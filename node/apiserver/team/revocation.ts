@@ -15,7 +15,7 @@ import type { KubeconfigRecord } from './kubeconfigs.ts'
 export interface RevocationDeps {
   readonly rest: Pick<Rest, 'clock' | 'featureLevel'>
   readonly authenticator: Pick<Authenticator, 'records' | 'kubeconfigs'>
-  readonly peerCredentials?: PeerCredentials | undefined
+  readonly peerCredentials: PeerCredentials | undefined
 }
 
 type Listed = JsonObject & { readonly id: string }
@@ -69,7 +69,7 @@ async function revokeOne(deps: RevocationDeps, id: string, revokesIssued: boolea
   const { records, kubeconfigs } = deps.authenticator
   const isPersonal = kubeconfigs.byId(id) !== undefined
   if (revokesIssued || !isPersonal) {
-    if ((deps.rest.featureLevel?.() ?? revocationLevel) < revocationLevel)
+    if (deps.rest.featureLevel() < revocationLevel)
       throw forbiddenPath(
         'older nodes would ignore this revocation: run `shoal upgrade`, or remove those that are gone',
       )

@@ -49,7 +49,7 @@ export const noteOf = (namespace: string): string => `/shoal/quotas/${encodeURIC
 const ticketsOf = (namespace: string): string => `${noteOf(namespace)}/`
 
 /** Earlier builds look at the note alone. */
-export const mayLeaveTickets = ({ featureLevel }: Rest): boolean => (featureLevel?.() ?? sizeLevel) >= sizeLevel
+export const mayLeaveTickets = ({ featureLevel }: Rest): boolean => featureLevel() >= sizeLevel
 
 /** Whether objects of the kind are the quotas themselves. */
 export const isQuota = ({ group, resource }: ResourceDefinition): boolean =>

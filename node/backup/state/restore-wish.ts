@@ -42,6 +42,9 @@ export interface Review {
   beforeWriting(reverted: readonly Candidate[]): Promise<void>
 }
 
+/** For a caller that has made its checks before. */
+export const noReview: Review = { selected: () => Promise.resolve(), beforeWriting: () => Promise.resolve() }
+
 /** What is in another namespace does not matter. */
 export const mayNeed = ({ namespace }: Place, wish: RestoreWish): boolean =>
   wish.namespace === undefined || namespace === '' || namespace === wish.namespace

@@ -52,7 +52,7 @@ import { isForData, RestoredData } from './restoring-data.ts'
 import { checkVolumesLevel } from './saving.ts'
 import { scheduleSecretKey } from './scheduled.ts'
 import { namespaceKey, prepare, type Prepared } from './writes.ts'
-import { mayNeed, type RestoreWish, type Review, selectorIn } from './restore-wish.ts'
+import { mayNeed, noReview, type RestoreWish, type Review, selectorIn } from './restore-wish.ts'
 import { Returning } from './returning.ts'
 
 export interface RestoringParts extends SurveyParts {
@@ -70,15 +70,17 @@ export interface RestoringParts extends SurveyParts {
   readonly images?: OpenImages | undefined
   /** The cluster's; `earlierNetwork` when absent. */
   readonly ranges?: ObjectRanges | undefined
-  readonly review?: Review | undefined
 }
+
+/** The review is required, since it starts a rehearsal. */
+export type ReviewedParts = RestoringParts & { readonly review: Review }
 
 /**
  * Restores a file. Throws the errors of `readBackup`, SHOAL_SECRETS_CLOSED, SHOAL_BAD_SELECTOR,
  * SHOAL_VOLUME_DATA_MISSING, and SHOAL_RESTORE_BROKE_OFF.
  */
 export async function restoreBackup(
-  parts: RestoringParts,
+  parts: ReviewedParts,
   content: AsyncIterable<Uint8Array>,
   wish: RestoreWish,
 ): Promise<RestoreReport> {
@@ -105,13 +107,13 @@ export async function restoreBackup(
 
 /** The same for a backup that has been read, without its keys. */
 export const restoreObjects = (parts: RestoringParts, backup: Backup, wish: RestoreWish): Promise<RestoreReport> =>
-  new Restorer(parts, backup, wish, selectorIn(wish), new Pace(parts.clock, restorePace)).run()
+  new Restorer({ ...parts, review: noReview }, backup, wish, selectorIn(wish), new Pace(parts.clock, restorePace)).run()
 
 const podResource = 'core/pods'
 const uidOf = (object: JsonObject): string => stringIn(object, 'metadata', 'uid')
 
 class Restorer {
-  readonly #parts: RestoringParts
+  readonly #parts: ReviewedParts
   readonly #backup: Backup
   readonly #wish: RestoreWish
   readonly #selector: LabelSelector | undefined
@@ -133,7 +135,7 @@ class Restorer {
   #done = 0
 
   constructor(
-    parts: RestoringParts,
+    parts: ReviewedParts,
     backup: Backup,
     wish: RestoreWish,
     selector: LabelSelector | undefined,
@@ -176,7 +178,7 @@ class Restorer {
 
   async run(): Promise<RestoreReport> {
     const wanted = await this.#data.find(await this.#candidates())
-    await this.#parts.review?.selected(this.#backup, wanted)
+    await this.#parts.review.selected(this.#backup, wanted)
     const owned = new Set(wanted.filter((one) => isOwnedClaim(one) && this.#parts.store.get(one.key) === undefined))
     const ordered = await inOrder(
       wanted.map((one) => (owned.has(one) ? disowned(one) : one)),
@@ -356,7 +358,7 @@ class Restorer {
   }
 
   async #act(planned: readonly Planned[], owned: readonly Candidate[]): Promise<void> {
-    await this.#parts.review?.beforeWriting(planned.filter(({ kind }) => kind === 'change').map((one) => one.candidate))
+    await this.#parts.review.beforeWriting(planned.filter(({ kind }) => kind === 'change').map((one) => one.candidate))
     let waiting: Prepared[] = []
     let waitingBytes = 0
     const flush = async (): Promise<void> => {

@@ -49,7 +49,7 @@ class CronJobController implements Controller {
 
   async reconcile(key: string): Promise<WorkResult> {
     const cronJob = this.#cronJobs.cache.get(key)
-    if (cronJob === undefined || this.#deps.rehearsal?.() !== undefined) return settled
+    if (cronJob === undefined || this.#deps.rehearsal() !== undefined) return settled
     const plan = planCronJob({ cronJob, jobs: ownedBy(this.#jobs, cronJob.metadata.uid), nowMs: this.#deps.clock.wallMs() })
     for (const { type, reason, message } of plan.events) this.#events.event(referenceTo(cronJobType, cronJob), type, reason, message)
     for (const job of [...plan.replace, ...plan.forget]) await this.#delete(cronJob, job)

@@ -71,7 +71,7 @@ class JobController implements Controller {
     const pods = await claimChildren(this.#deps.client, jobType, job, this.#pods)
     if (isFinished(job.status)) return this.#finished(job, pods)
     // A rehearsal runs the Jobs that are created during it, such as by `shoal run`, but none from the backup.
-    const rehearsal = this.#deps.rehearsal?.()
+    const rehearsal = this.#deps.rehearsal()
     if (rehearsal !== undefined && !(Date.parse(job.metadata.creationTimestamp ?? '') > Date.parse(rehearsal.made))) return settled
     const plan = planJob({ job, pods, nowMs: this.#deps.clock.wallMs() })
     await this.#report(job, plan.status)

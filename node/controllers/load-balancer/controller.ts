@@ -44,7 +44,7 @@ export function loadBalancerController(deps: ControllerDeps): Controller {
 
   const reconcile = async (key: string): Promise<WorkResult> => {
     // The addresses of a restored pool are the original cluster's.
-    if (deps.rehearsal?.() !== undefined) return settled
+    if (deps.rehearsal() !== undefined) return settled
     if (key.startsWith(poolPrefix)) return reconcilePool(key.slice(poolPrefix.length))
     const service = services.cache.get(key)
     if (service === undefined) return settled

@@ -77,7 +77,7 @@ class NodeHealthController implements Controller {
   #unhealthOf(name: string): Unhealth | undefined {
     const { featureLevel, health } = this.#deps
     // The controllers of an earlier version would never remove the taint.
-    if ((featureLevel?.() ?? healthLevel) < healthLevel) return undefined
+    if (featureLevel() < healthLevel) return undefined
     return health?.unhealthy().find((one) => one.name === name)
   }
 

@@ -25,7 +25,7 @@ export class Retainer {
   /** Undefined if nothing is retained: the Node answers, has left for good, or some peers do not know the mark. */
   absenceOf(node: Node, member: MemberView | undefined, pods: readonly Pod[]): Absence | undefined {
     const { featureLevel, membership, informers } = this.#deps
-    if (member?.state !== 'dead' || (featureLevel?.() ?? servingLevel) < servingLevel) return undefined
+    if (member?.state !== 'dead' || featureLevel() < servingLevel) return undefined
     // The machines of a site return one after the other, and the first must not cost the Pods of the others.
     const steady = membership.members().filter(({ state, sinceMs }) => state === 'alive' && sinceMs <= member.sinceMs)
     const { cache } = informers.of(nodeType)

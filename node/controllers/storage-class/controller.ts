@@ -16,7 +16,7 @@ export function storageClassController(deps: ControllerDeps, further: readonly F
     }),
     reconcile: async (key) => {
       const namespace = namespaces.cache.get(key)
-      const plan = planStorageClass(namespace, classes.cache.list(), further, deps.featureLevel?.())
+      const plan = planStorageClass(namespace, classes.cache.list(), further, deps.featureLevel())
       if (plan.kind === 'nothing') return settled
       if (plan.kind === 'later') return deps.featureLevel === undefined ? settled : { againAfterMs: levelLookMs }
       await deps.client.resource(classType).create(plan.storageClass).then((made) => classes.assume(made), ifAlreadyExists(undefined))

@@ -99,7 +99,7 @@ export const copiesController =
       secrets.cache.get(`${copiesNamespace}/${name}`)
     // A rehearsal neither copies to the original's bucket nor sweeps it.
     const hasPlace = (holder: string): boolean =>
-      deps.rehearsal?.() === undefined && secretNamed(placeSecretOf(holder)) !== undefined
+      deps.rehearsal() === undefined && secretNamed(placeSecretOf(holder)) !== undefined
     const view = (): SweepView => ({
       cluster: parts.cluster,
       keys: secrets.cache.list().filter(isKey),
@@ -182,7 +182,7 @@ export const copiesController =
         nowMs: clock.wallMs(),
       })
       if (plan.kind === 'nothing') return settled
-      if ((deps.featureLevel?.() ?? copiesLevel) < copiesLevel) return { againAfterMs: levelLookMs }
+      if (deps.featureLevel() < copiesLevel) return { againAfterMs: levelLookMs }
       if (plan.kind !== 'annotate') {
         const made = newKey(name, parts.cluster)
         secrets.assume(await client.resource(secretType).create(made.secret))

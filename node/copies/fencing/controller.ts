@@ -70,7 +70,7 @@ class FencingController implements Controller {
     const users = (): readonly Pod[] => this.#informers.pods.cache.byIndex(keyIndex, key)
     if (this.#informers.claims.cache.get(key) === undefined && !users().some(isTied)) return settled
     // The controllers of an older build would replace a tied Pod while it runs.
-    if ((this.#deps.featureLevel?.() ?? servingLevel) < servingLevel) return { againAfterMs: featureLevelPollMs }
+    if (this.#deps.featureLevel() < servingLevel) return { againAfterMs: featureLevelPollMs }
     for (const pod of users()) await this.#tie(pod)
     const storage = this.#storage(key)
     if (storage !== undefined && isFencedNow(storage, users(), this.#look())) await this.#mark(storage.volume, null)

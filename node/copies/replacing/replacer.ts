@@ -2,7 +2,6 @@
 // and takes their steps. Every write names the version that was seen, and what stops a Pod's data or deletes a volume
 // is asked of the API first.
 import { required } from '../../../protocol/base/assert.ts'
-import { copiesLevel } from '../../../protocol/base/levels.ts'
 import type { WorkResult } from '../../base/work-queue.ts'
 import { ifNotFound } from '../../client/errors.ts'
 import { referenceTo } from '../../client/event-recorder.ts'
@@ -149,7 +148,7 @@ export class Replacer implements VolumeRecovery {
         .filter(({ volume }) => isOwnVolume(volume)),
       nodes: nodes.cache.list(),
       nowMs: clock.wallMs(),
-      featureLevel: featureLevel?.() ?? copiesLevel,
+      featureLevel: featureLevel(),
       afterMs: (one) => copySettingsOf(one, classes.cache.get(classNameOf(one)))?.comeBackAfterMs,
       whyNotMovable: (one) => this.whyNotMovable(one.claim, one.volume),
       goneForMs: (peer) => this.#goneForMs(peer),

@@ -16,7 +16,7 @@ export interface ImageRemovalDeps {
   /** The disk that holds the folder; without one, the daemon's own. */
   readonly disk: (folder: string | undefined) => Promise<Pick<MachineUse, 'diskBytes' | 'diskAvailableBytes'>>
   /** Whether a deployed project names this digest. Its registry may have deleted it, so it goes only to avoid evictions, and last. */
-  readonly isPinned?: (name: string) => boolean
+  readonly isPinned: (name: string) => boolean
   /** Tells people that there is too little to remove; false when it could not yet. */
   readonly onShort: (message: string) => boolean
 }
@@ -57,7 +57,7 @@ export class ImageRemoval {
     const unusedMs = (image: RuntimeImage): number => nowMs - (this.#usedMs.get(image.id) ?? nowMs)
     const removable = images.filter((image) => !isIrreplaceable(image) && !isSandboxImage(image) && !isUsed(image) && unusedMs(image) >= imageLeastAgeMs)
     removable.sort((a, b) => unusedMs(b) - unusedMs(a))
-    const pinned = removable.filter(({ digests }) => digests.some((name) => this.#deps.isPinned?.(name)))
+    const pinned = removable.filter(({ digests }) => digests.some((name) => this.#deps.isPinned(name)))
     const others = removable.filter((image) => !pinned.includes(image))
     await this.#remove(isUrgent ? [...others, ...pinned] : others, toFreeBytes)
   }

@@ -30,7 +30,7 @@ export interface AdmitterDeps {
   readonly allocatedPod: (pod: Pod) => Pod
   readonly lack: (pod: Pod) => Promise<Lack | undefined>
   /** Why the machine is too short of something to take the Pod. */
-  readonly pressureRefusal?: (pod: Pod) => Refusal | undefined
+  readonly pressureRefusal: (pod: Pod) => Refusal | undefined
   readonly devices: Pick<Devices, 'give' | 'isServed'>
   /** What is known of the Node before it is registered. */
   readonly unregistered: () => Node
@@ -81,7 +81,7 @@ export class Admitter {
     // What runs has been taken by an earlier daemon that did not get to say so.
     if (pod.status?.startTime !== undefined || isPodTerminal(pod) || sandboxes.length > 0)
       return this.#settle(uid, admitted)
-    const refusal = this.#deps.pressureRefusal?.(pod) ?? (await this.#inability(pod)) ?? (await this.#misfit(pod))
+    const refusal = this.#deps.pressureRefusal(pod) ?? (await this.#inability(pod)) ?? (await this.#misfit(pod))
     if (refusal !== undefined) return this.#refuse(pod, refusal)
     // It has its place from here on, so that nobody else gets that while a plugin makes devices ready.
     this.#settle(uid, admitted)

@@ -78,9 +78,9 @@ export interface StarterDeps extends HandlerDeps {
   /** Bounds how many containers are started at the same time. */
   readonly startSlot: <T>(run: () => Promise<T>) => Promise<T>
   /** Whether the cluster rehearses a restore, in which no Pod may act on the outside. */
-  readonly isRehearsal?: (() => Promise<boolean>) | undefined
+  readonly isRehearsal: () => Promise<boolean>
   /** Resolves to undefined when network policies hold for the Pod's addresses, and to why they don't otherwise. */
-  readonly admitPod?: ((podUid: string, addresses: readonly string[], needsIsolation: boolean) => Promise<string | undefined>) | undefined
+  readonly admitPod: (uid: string, addresses: readonly string[], needsIsolation: boolean) => Promise<string | undefined>
 }
 
 /** Why an action could not be carried out. `retryAtMs` (boot clock) when the cause itself says when to try again. */
@@ -168,7 +168,7 @@ export class Starter {
 
   /** Sets up the Pod's volumes, or refreshes them. Throws volumeFailed. */
   async setUpVolumes(view: PodView, objects: PodObjects, signal: AbortSignal): Promise<ReadonlyMap<string, string>> {
-    const remote = await this.#deps.isRehearsal?.() === true ? await remoteVolumeOf(view.pod, objects) : undefined
+    const remote = await this.#deps.isRehearsal() ? await remoteVolumeOf(view.pod, objects) : undefined
     if (remote !== undefined) throw volumeFailed.make({ volume: remote, reason: `the original cluster may be using it. ${untilPromoted}` })
     const machine = this.#deps.machine()
     const context = { objects, signal, podAddresses: view.addresses, hostAddresses: machine.hostAddresses, allocatable: machine.allocatable }
@@ -241,11 +241,13 @@ export class Starter {
 
   /** Has network policies in force for the Pod's addresses; answers why it must wait when they are not. */
   async #admit({ pod, addresses }: PodView): Promise<StartFailure | undefined> {
-    if (specOf(pod).hostNetwork === true && await this.#deps.isRehearsal?.() === true) {
+    if (specOf(pod).hostNetwork === true && await this.#deps.isRehearsal()) {
       const message = `The host network cannot be cut off from the outside. ${untilPromoted}`
       return { waiting: { reason: 'ContainerCreating', message }, retryAtMs: undefined }
     }
-    const reason = specOf(pod).hostNetwork === true ? undefined : await this.#deps.admitPod?.(identityOf(pod).uid, addresses, hasIsolatedLabel(pod))
+    const reason = specOf(pod).hostNetwork === true
+      ? undefined
+      : await this.#deps.admitPod(identityOf(pod).uid, addresses, hasIsolatedLabel(pod))
     if (reason === undefined) return undefined
     const message = `Network policies of the Pod are not in force: ${reason}`
     this.#deps.recorder.event(referenceTo(pods, pod), 'Warning', 'FailedNetworkPolicy', message)

@@ -62,7 +62,7 @@ export interface WorkerDeps extends EndingDeps, Pick<StatusWriterDeps, 'lease'>,
   /** Keeps what must be unique from starting without leave. */
   readonly guard: Pick<UniqueGuard, 'held' | 'claim'>
   /** While it is, nothing starts. */
-  readonly isShuttingDown?: () => boolean
+  readonly isShuttingDown: () => boolean
   readonly localReporter?: LocalReporter
   readonly whenReachable?: (pod: Pod, addresses: readonly string[]) => Promise<void>
   readonly longestBackOffMs: number
@@ -293,7 +293,7 @@ export class PodWorker implements StoppablePod {
     this.#planned = undefined
     this.#attempts.beginPass()
     const unleased = await this.#deps.guard.held(this.#pod, this.#gone)
-    const held = this.#deps.isShuttingDown?.() === true ? shuttingDown : unleased
+    const held = this.#deps.isShuttingDown() ? shuttingDown : unleased
     if (this.#gone || this.#pod.metadata.deletionTimestamp !== undefined) {
       this.#busy = true
       if (this.#gone || !this.#lingers) await this.#end()

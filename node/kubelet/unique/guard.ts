@@ -42,7 +42,7 @@ export interface GuardDeps {
   /** This machine's Pods, as the API has them. */
   readonly pods: () => readonly Pod[]
   /** Thaws a Pod that is frozen for a copy of its volume, so that it can be stopped. */
-  readonly freezer?: { release(podUid: string): void }
+  readonly freezer: { release(podUid: string): void }
   /** Identity of this boot of the machine: a lease counts by the clock of one. */
   readonly bootId: () => string
   /** Looks at a Pod again. */
@@ -318,7 +318,7 @@ export class UniqueGuard {
 
   async #stop(uid: string): Promise<boolean> {
     const { runtime, logger, metrics, wake, freezer } = this.#deps
-    freezer?.release(uid)
+    freezer.release(uid)
     const running = (await runtime.listContainers(uid)).filter(({ state }) => state === 'running')
     const known = this.#unique.get(uid)
     if (known === undefined) return false

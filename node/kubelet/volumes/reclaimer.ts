@@ -27,8 +27,8 @@ import { removeUnmounted } from './mount-table.ts'
 import type { ReadyVolumes } from './ready-volumes.ts'
 
 export interface ReclaimerDeps extends Pick<CopierDeps, 'instants'> {
-  /** Without it nothing is said on the Node, and kept folders go only when the disk is short. */
-  readonly undoReach?: UndoReach
+  /** Tells how long the folders of deleted volumes are needed. */
+  readonly undoReach: UndoReach
   /** As somebody who may read all volumes and write their finalizers. */
   readonly transport: Transport
   readonly clock: Clock
@@ -66,7 +66,7 @@ export class Reclaimer implements Startable {
     this.#client = createClient(deps.transport)
     this.#volumes = new Informer({ ...deps, client: this.#client }, persistentVolumes, { fromLocalCopy: true })
     const isUsed = (volume: string): boolean => deps.ready.list().some(({ path }) => path === join(options.volumesDirectory, volume))
-    const reach = deps.undoReach ?? { nodes: () => [], journalSinceMs: () => undefined }
+    const reach = deps.undoReach
     this.#keeper = new FolderKeeper({ ...deps, ...reach, client: this.#client, volumes: this.#volumes.cache, isUsed }, options)
   }
 

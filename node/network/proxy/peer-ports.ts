@@ -96,7 +96,7 @@ export interface PeerPortsDeps {
   readonly socketsAt?: (ports: ReadonlySet<string>) => ReturnType<typeof socketsAt>
   readonly file?: PortFile
   /** A guest opens only host ports. */
-  readonly isGuest?: boolean
+  readonly isGuest: boolean
 }
 
 export class PeerPorts {
@@ -122,7 +122,7 @@ export class PeerPorts {
     this.#deps = deps
     this.#self = self
     // Asked for now, so that the proxy's first rules wait for their first lists.
-    this.#entrances = deps.isGuest === true ? [] : deps.edgePorts.followed(informers)
+    this.#entrances = deps.isGuest ? [] : deps.edgePorts.followed(informers)
   }
 
   /** Whether any Service or Pod asks, or has lately. While none does, nothing is looked at. */
@@ -140,7 +140,7 @@ export class PeerPorts {
 
   /** Hears of a Service that changed; undefined if it is gone. */
   note(key: string, service: Service | undefined): void {
-    if (service !== undefined && isOnPeers(service) && this.#deps.isGuest !== true) this.#asking.set(key, service)
+    if (service !== undefined && isOnPeers(service) && !this.#deps.isGuest) this.#asking.set(key, service)
     else this.#asking.delete(key)
     const nodePorts = (service?.spec?.ports ?? []).flatMap(({ nodePort = 0, protocol }) =>
       nodePort === 0 ? [] : peerPortKey(nodePort, protocolOf(protocol)),
@@ -201,7 +201,7 @@ export class PeerPorts {
     const { informers, isGuest, edgePorts } = this.#deps
     const known = this.#sockets?.ports.isSupersetOf(ports) === true ? this.#sockets : undefined
     this.#sockets = known ?? { ports, users: await this.#listeners(ports) }
-    const entrances = isGuest === true ? [] : isolated({ loop: 'service proxy' }, () => edgePorts.claims(informers), [])
+    const entrances = isGuest ? [] : isolated({ loop: 'service proxy' }, () => edgePorts.claims(informers), [])
     // A daemon that starts has its rules before its kubelet listens.
     const kubelet = informers.of(nodes).cache.get(this.#self)?.status?.daemonEndpoints?.kubeletEndpoint?.Port
     const own = kubelet === undefined ? [] : [socketUser(peerPortKey(kubelet, 'tcp'), program)]

@@ -26,6 +26,7 @@ import type { RowEvent } from '../../../protocol/state/rows.ts'
 import type { Write } from '../../../protocol/message/transaction.ts'
 import { seededRandom } from '../../../protocol/base/random.ts'
 import { ApiFixture } from '../../support/api/api-fixture.ts'
+import { ordinaryCluster } from '../../support/ordinary.ts'
 
 /** Pods of one application: a Deployment behind a Service. */
 export const podsPerApp = 10
@@ -175,6 +176,7 @@ export class LargeCluster {
     }
     this.#works = [
       createControllers({
+        ...ordinaryCluster,
         features: loopFeatures,
         ...deps,
         afterLongTurn,

@@ -11,6 +11,7 @@ import { ApiFixture } from '../../support/api/api-fixture.ts'
 import { HandMembership, HandTakeover, HandWorks } from '../../support/controllers/control-plane.ts'
 import { ManualClock } from '../../support/manual-clock.ts'
 import { nodeNames, Side } from './side.ts'
+import { ordinaryCluster } from '../../support/ordinary.ts'
 
 /** The caller stops it. */
 export async function startShoalSide(): Promise<Side> {
@@ -28,6 +29,7 @@ export async function startShoalSide(): Promise<Side> {
   }
   const loops = [
     createControllers({
+      ...ordinaryCluster,
       features: loopFeatures,
       ...shared,
       transport: as('system:kube-controller-manager'),

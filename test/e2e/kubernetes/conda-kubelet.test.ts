@@ -22,6 +22,7 @@ import { HandLease, HandTakeover } from '../../support/controllers/control-plane
 import { eventually } from '../../support/eventually.ts'
 import { testOptions } from '../../support/kubelet/kubelet-bench.ts'
 import { isolationStories, resizeStories, siteRecipe, type Stage } from './pod-stories.ts'
+import { ordinaryMachine } from '../../support/ordinary.ts'
 
 /** The programs are looked for when the containerd starts, and it hands its own path on. */
 async function startNewest(): Promise<TestContainerd> {
@@ -56,6 +57,7 @@ function stageOn(start: () => Promise<TestContainerd>): {
     const transport = api.transport()
     kubelet = createKubelet(
       {
+        ...ordinaryMachine,
         copyWithData,
         transport,
         volumeTransport: transport,

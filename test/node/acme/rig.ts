@@ -33,6 +33,7 @@ import { eventually } from '../../support/eventually.ts'
 import { ManualClock } from '../../support/manual-clock.ts'
 import { Pebble, type PebbleOptions } from '../../support/ingress/pebble.ts'
 import { reservePort } from '../../support/network/ports.ts'
+import { ordinaryCluster } from '../../support/ordinary.ts'
 
 /** A request to the authority. */
 export interface Asked {
@@ -167,13 +168,13 @@ export class Rig {
     const client = createClient(transport)
     const informers = new Informers({ client, clock: systemClock(), logger: silentLogger }, { freeze: true })
     const controller = this.#loader({
+      ...ordinaryCluster,
       client,
       informers,
       clock,
       agreedTimeMs: () => clock.wallMs(),
       membership: new HandMembership(clock),
       takeover: new HandTakeover(),
-      refuses: () => Promise.resolve(false),
       catalog: discoveredCatalog(transport, clock),
       rootCa: '',
       events: () => ({

@@ -19,6 +19,7 @@ import { ApiFixture } from '../../support/api/api-fixture.ts'
 import type { HttpAnswer } from '../../support/api/api-fixture.ts'
 import { eventually } from '../../support/eventually.ts'
 import { createObjects, podOn, volumeOn } from './guest-objects.ts'
+import { ordinaryMachine } from '../../support/ordinary.ts'
 
 const merge = 'application/merge-patch+json'
 const jsonPatch = 'application/json-patch+json'
@@ -372,6 +373,7 @@ describe('apiserver / guests', () => {
     const transport = fixture.server.transport(ant)
     const reclaimer = new Reclaimer(
       {
+        undoReach: ordinaryMachine.undoReach,
         transport,
         clock: systemClock(),
         logger: silentLogger,

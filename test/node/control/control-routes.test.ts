@@ -51,7 +51,13 @@ describe('control / control routes / member', () => {
     informers.start()
     await informers.whenSynced()
     const credentials = new CredentialRecords(new Storage({ store, agreed: peer.agreed, clock }), clock)
-    parts = { store, peer, access, api: { credentials, transport: () => api }, client, clock, manage: { store, clock, commit: peer.agreed.commit.bind(peer.agreed), voters: () => peer.voters() }, name: 'ant', host: () => '192.0.2.1', apiPort: 6443, archivesDirectory: join(tmpdir(), `shoal-routes-${process.pid}`), leave: () => Promise.resolve(void left++) }
+    parts = {
+      store, peer, access, api: { credentials, transport: () => api }, client, clock,
+      manage: { store, clock, commit: peer.agreed.commit.bind(peer.agreed), voters: () => peer.voters() },
+      handOverImages: () => Promise.resolve(),
+      name: 'ant', host: () => '192.0.2.1', apiPort: 6443,
+      archivesDirectory: join(tmpdir(), `shoal-routes-${process.pid}`), leave: () => Promise.resolve(void left++),
+    }
     routes = memberRoutes(parts)
   })
   after(async () => {

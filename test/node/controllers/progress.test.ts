@@ -10,6 +10,7 @@ import { seededRandom } from '../../../protocol/base/random.ts'
 import { FakeApi, settle } from '../../support/api/fake-api.ts'
 import { HandMembership, HandTakeover, HandWorks } from '../../support/controllers/control-plane.ts'
 import { HandHealth } from '../../support/hand-health.ts'
+import { ordinaryCluster } from '../../support/ordinary.ts'
 
 const slowRequest: ApiRequest = { method: 'GET', path: '/slow' }
 
@@ -31,6 +32,7 @@ async function whileWaiting(
     reconcile: () => (waitsFor === 'api' ? client.transport.send(slowRequest) : end.promise).then(() => ({})),
   })
   const controllers = createControllers({
+    ...ordinaryCluster,
     features: loopFeatures,
     transport: () => transport,
     clock,

@@ -20,7 +20,7 @@ describe('kubelet / observed version', () => {
     flush = () => Promise.reject(new Error('not written'))
     version.observe(9)
     await rejects(version.save(), /not written/)
-    const next = new ObservedVersion(folder)
+    const next = new ObservedVersion(folder, () => flush())
     await next.read()
     equal(next.saved, 5)
   })

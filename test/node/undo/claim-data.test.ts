@@ -141,6 +141,7 @@ describe('undo / claim data', function () {
     api.agreed.recorder = journal
     const revealed = revealing(api.agreed.store, () => Buffer.alloc(32, 7))
     desk = new ChangeDesk({
+      checkSuccessors: () => Promise.resolve(false),
       name: 'one',
       journal,
       store: shownState(revealed, { touches: () => true, see: withLoss, hides: false }),

@@ -24,6 +24,7 @@ describe('undo / desk guards', () => {
 
   function undo(isDone: boolean, what?: string, more: Partial<DeskDeps> = {}, isForced = false) {
     const desk = new ChangeDesk({
+      checkSuccessors: () => Promise.resolve(false),
       name: 'one',
       journal,
       store: api.agreed.store,

@@ -21,6 +21,7 @@ import { Journal } from '../../../node/store/journal/journal.ts'
 import { administrator, ApiFixture } from '../../support/api/api-fixture.ts'
 import { eventually } from '../../support/eventually.ts'
 import { startControllers } from '../../support/controllers/fixture-controllers.ts'
+import { noReview } from '../../../node/backup/state/restore-wish.ts'
 
 const everything: Wish = { what: undefined, namespace: undefined, sinceMs: undefined }
 const words = ({ objects }: ChangeView): readonly string[] =>
@@ -75,6 +76,7 @@ describe('undo / desk', function () {
     api.agreed.recorder = journal
     const dataKey = Buffer.alloc(32, 7)
     desk = new ChangeDesk({
+      checkSuccessors: () => Promise.resolve(false),
       name: 'one',
       journal,
       store: revealing(api.agreed.store, () => dataKey),
@@ -304,7 +306,7 @@ describe('undo / desk', function () {
     const file = await buffer(Readable.from((await takeBackup(parts, undefined)).content))
     await apply(map('a', { x: '2' }))
     await kubectl('delete configmap b -n shop')
-    await restoreBackup(parts, Readable.from([file]), {
+    await restoreBackup({ ...parts, review: noReview }, Readable.from([file]), {
       isTrial: false,
       mayChange: true,
       withoutSecrets: false,

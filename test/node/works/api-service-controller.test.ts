@@ -12,6 +12,7 @@ import type { EndpointSlice } from '../../../node/objects/generated/discovery-v1
 import { HandMembership, HandTakeover, HandWorks } from '../../support/controllers/control-plane.ts'
 import { HandHealth } from '../../support/hand-health.ts'
 import { FakeApi, settle } from '../../support/api/fake-api.ts'
+import { ordinaryCluster } from '../../support/ordinary.ts'
 
 describe('works / api service controller', () => {
   let api: FakeApi
@@ -22,6 +23,7 @@ describe('works / api service controller', () => {
     const { clock } = api
     health = new HandHealth(clock)
     controllers = createControllers({
+      ...ordinaryCluster,
       health,
       features: loopFeatures,
       transport: () => api, clock, logger: silentLogger, metrics: noMetrics, random: seededRandom(1), membership: new HandMembership(clock), takeover: new HandTakeover(), works: new HandWorks(), freeze: true,

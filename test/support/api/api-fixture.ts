@@ -88,6 +88,9 @@ export class ApiFixture {
     // As in the daemon: Secrets are ciphertext in the store.
     const dataKey = Buffer.alloc(32, 7)
     this.server = createApiServer({
+      judgePerson: () => undefined,
+      isSetBack: () => false,
+      peerCredentials: undefined,
       features: apiFeatures,
       store: revealing(this.agreed.store, () => dataKey), agreed: concealing(this.agreed, () => dataKey), resources, clock: systemClock(), random: seededRandom(7), ids: testIds,
       logger, metrics: createMetrics(), kubelets, tokenKeys: () => [key], signToken: (_keyId, input) => Promise.resolve(signToken(key.privateKey, input)), proxyCertificate: () => this.user(frontProxy, []), isMember: (certificate) => this.isMember(certificate), isGuest: (node) => this.guests.has(node),

@@ -13,5 +13,10 @@ import { testIds } from './api-fixture.ts'
 
 export function restOver(storage: Storage, clock: Clock): Rest {
   const kinds = new ServedKinds(resources, storage, () => newestRelease)
-  return { storage, kinds, clock, random: seededRandom(1), ids: testIds, rbac: storedRbac({ storage, kinds }), admissionFeatures: apiFeatures.admission, admission: { defaultTolerationSeconds: 300 }, isGuest: () => false, ranges: earlierNetwork, release: () => newestRelease }
+  return {
+    storage, kinds, clock, random: seededRandom(1), ids: testIds, rbac: storedRbac({ storage, kinds }),
+    admissionFeatures: apiFeatures.admission, admission: { defaultTolerationSeconds: 300 },
+    featureLevel: () => Number.POSITIVE_INFINITY,
+    isGuest: () => false, ranges: earlierNetwork, release: () => newestRelease,
+  }
 }

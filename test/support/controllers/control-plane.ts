@@ -16,6 +16,7 @@ import { seededRandom } from '../../../protocol/base/random.ts'
 import { FakeApi, settle } from '../api/fake-api.ts'
 import { HandHealth } from '../hand-health.ts'
 import { ManualClock } from '../manual-clock.ts'
+import { ordinaryCluster } from '../ordinary.ts'
 
 /** Membership that a test sets. */
 export class HandMembership implements MembershipView {
@@ -134,7 +135,11 @@ export class ControlPlane {
       transport: () => this.api, clock: this.clock, logger: reportingLogger(silentLogger), metrics: noMetrics, random: seededRandom(1),
       membership: this.membership, takeover: this.takeover, health: this.health, works: this.works, refuses: (address: string) => this.signOfLife.then(() => this.refusing.has(address)), freeze: true,
     }
-    this.#parts = [createControllers({ features: loopFeatures, ...shared, featureLevel: () => this.featureLevel, get rootCa() { return authority.certificate }, agreedTimeMs: () => this.clock.wallMs() - this.clockAheadMs }), createScheduler({ ...shared, features: loopFeatures })]
+    const controllers = createControllers({
+      ...ordinaryCluster, features: loopFeatures, ...shared, featureLevel: () => this.featureLevel,
+      get rootCa() { return authority.certificate }, agreedTimeMs: () => this.clock.wallMs() - this.clockAheadMs,
+    })
+    this.#parts = [controllers, createScheduler({ ...shared, features: loopFeatures })]
     for (const part of this.#parts) await part.start()
     await this.run()
   }

@@ -10,10 +10,12 @@ import { seededRandom } from '../../../protocol/base/random.ts'
 import type { ApiFixture } from '../api/api-fixture.ts'
 import { HandMembership, HandTakeover, HandWorks } from './control-plane.ts'
 import { ManualClock } from '../manual-clock.ts'
+import { ordinaryCluster } from '../ordinary.ts'
 
 /** Starts them, with `more` from the composition root, by the time that peers are said to have agreed on. The caller stops them. */
 export async function startControllers(fixture: ApiFixture, more: readonly ControllerFactory[] = [], agreedTimeMs = () => Date.now()): Promise<Startable> {
   const controllers = createControllers({
+    ...ordinaryCluster,
     features: loopFeatures,
     transport: () => fixture.server.transport({ name: 'system:kube-controller-manager', groups: ['system:masters'] }), clock: systemClock(), logger: silentLogger, metrics: noMetrics, random: seededRandom(1), membership: new HandMembership(new ManualClock()),
     takeover: new HandTakeover(), works: new HandWorks(), freeze: true, agreedTimeMs, rootCa: fixture.authority.certificate, more,

@@ -16,6 +16,7 @@ import { HandLease, HandTakeover } from '../controllers/control-plane.ts'
 import { FakeApi } from '../api/fake-api.ts'
 import { FakeRuntime } from './fake-runtime.ts'
 import { ManualClock } from '../manual-clock.ts'
+import { ordinaryMachine } from '../ordinary.ts'
 
 export const testOptions = (folder: string): KubeletOptions => ({
   nodeName: 'n1', addresses: ['192.168.1.1'], labels: { 'example.test/former': null }, dataDirectory: join(folder, 'data'), knownDirectory: join(folder, 'known'), volumesDirectory: join(folder, 'volumes'), volatileDirectory: join(folder, 'volatile'),
@@ -59,6 +60,7 @@ export class KubeletBench {
   make(): Kubelet {
     this.reporter = this.#newReporter()
     return createKubelet({
+      ...ordinaryMachine,
       copyWithData,
       localReporter: this.reporter,
       lease: this.lease, takeover: this.takeover, transport: this.api, volumeTransport: this.api, runtime: this.runtime, clock: this.clock, logger: reportingLogger(silentLogger), metrics: this.metrics, random: seededRandom(1),

@@ -10,6 +10,7 @@ import type { ApiFixture } from '../api/api-fixture.ts'
 import { HandMembership, HandTakeover, HandWorks } from '../controllers/control-plane.ts'
 import { settle } from '../api/fake-api.ts'
 import { ManualClock } from '../manual-clock.ts'
+import { ordinaryCluster } from '../ordinary.ts'
 
 /** Runs them during `work`, which can let time pass. */
 export async function withControlLoops(
@@ -31,6 +32,7 @@ export async function withControlLoops(
     freeze: true,
   }
   const controllers = createControllers({
+    ...ordinaryCluster,
     features: loopFeatures,
     ...shared,
     rootCa: 'PEM',

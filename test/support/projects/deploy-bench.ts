@@ -27,6 +27,7 @@ import { ApiFixture } from '../api/api-fixture.ts'
 import { HandMembership, HandTakeover, HandWorks } from '../controllers/control-plane.ts'
 import { eventually } from '../eventually.ts'
 import { ManualClock } from '../manual-clock.ts'
+import { ordinaryCluster } from '../ordinary.ts'
 
 /**
  * Time passes on it only by waiting, and each wait takes a moment: a timeout is a number of looks, however busy the
@@ -105,6 +106,7 @@ export class DeployBench {
     this.api = api
     this.client = createClient(api.transport())
     this.#controllers = createControllers({
+      ...ordinaryCluster,
       features: loopFeatures,
       transport: () => api.controllersTransport(),
       clock: systemClock(),

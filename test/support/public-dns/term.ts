@@ -28,6 +28,7 @@ export class DnsTerm {
       { freeze: true },
     )
     const deps: DnsDeps = {
+      featureLevel: () => Number.POSITIVE_INFINITY,
       challengesIn,
       client: createClient({
         watch: (request, signal) => transport.watch(request, signal),

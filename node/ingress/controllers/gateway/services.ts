@@ -44,7 +44,7 @@ export async function keepServices(
   deps: ControllerDeps,
   dedicated: readonly Gateway[],
 ): Promise<ReadonlyMap<Gateway, string>> {
-  if ((deps.featureLevel?.() ?? dedicatedGatewaysLevel) < dedicatedGatewaysLevel)
+  if (deps.featureLevel() < dedicatedGatewaysLevel)
     return new Map(dedicated.map((gateway) => [gateway, 'Upgrade all nodes first.']))
   const informer = deps.informers.of(services)
   for (const service of informer.cache.list()) {

@@ -78,6 +78,7 @@ describe('apiserver / dashboard / desk guards', () => {
       uidOf: () => undefined,
     })
     authenticator = new Authenticator({
+      isSetBack: () => false,
       tokens,
       clock,
       storage,

@@ -75,6 +75,7 @@ describe('apiserver / team / authenticator', () => {
       uidOf: () => 'uid',
     })
     authenticator = new Authenticator({
+      isSetBack: () => false,
       tokens,
       clock,
       storage: new Storage({ store: agreed.store, agreed, clock }),

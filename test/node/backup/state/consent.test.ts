@@ -3,7 +3,7 @@ import { Readable } from 'node:stream'
 import { zstdCompressSync } from 'node:zlib'
 import { deepEqual, equal, match, rejects } from 'node:assert/strict'
 import { skippableMagic } from '../../../../node/backup/file/writer.ts'
-import type { RestoreWish, Review } from '../../../../node/backup/state/restore-wish.ts'
+import { noReview, type RestoreWish } from '../../../../node/backup/state/restore-wish.ts'
 import { restoreBackup } from '../../../../node/backup/state/restoring.ts'
 import { keySecretName } from '../../../../node/copies/model/names.ts'
 import { putJson } from '../../../../node/peer/records.ts'
@@ -29,7 +29,7 @@ describe('backup / state / consent', () => {
   let authority: string
   let written: string[]
 
-  async function restore(lines: readonly object[], wish: Partial<RestoreWish> = {}, review?: Review) {
+  async function restore(lines: readonly object[], wish: Partial<RestoreWish> = {}, review = noReview) {
     const objects = lines.filter((line) => 'key' in line).length
     const head = `shoal-backup 2\n${JSON.stringify({ cluster: 'old', revision: 1, objects, made: '', newest: '' })}\n`
     const frame = zstdCompressSync([...lines, { end: { objects } }].map((line) => `${JSON.stringify(line)}\n`).join(''))

@@ -4,7 +4,7 @@ import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { createClient } from '../../../../node/client/client.ts'
 import { takeBackup } from '../../../../node/backup/state/taking.ts'
-import type { RestoreWish } from '../../../../node/backup/state/restore-wish.ts'
+import { noReview, type RestoreWish } from '../../../../node/backup/state/restore-wish.ts'
 import { restoreBackup, type RestoringParts } from '../../../../node/backup/state/restoring.ts'
 import { badSelector, restoreBrokeOff, secretsClosed } from '../../../../node/backup/errors.ts'
 import type { RestoreReport } from '../../../../node/base/control.ts'
@@ -48,7 +48,7 @@ class Site {
   }
 
   restore(file: Buffer, wish: Partial<RestoreWish> = {}): Promise<RestoreReport> {
-    return restoreBackup(this.parts, Readable.from([file]), {
+    return restoreBackup({ ...this.parts, review: noReview }, Readable.from([file]), {
       isTrial: false,
       mayChange: false,
       withoutSecrets: false,
@@ -260,7 +260,7 @@ describe('backup / state / restoring into other ranges', function () {
   let file: Buffer
   let site: Site
   const restore = (ranges: ObjectRanges): Promise<RestoreReport> =>
-    restoreBackup({ ...site.parts, ranges }, Readable.from([file]), wish)
+    restoreBackup({ ...site.parts, ranges, review: noReview }, Readable.from([file]), wish)
   const specOf = async (name: string): Promise<JsonObject> => objectIn(await site.find(`${services}/${name}`), 'spec')
   const nodePortOf = (spec: JsonObject): number => numberIn(objectsIn(spec, 'ports')[0], 'nodePort') ?? 0
   before(async () => {

@@ -8,7 +8,7 @@ import { dataMissing, volumesTooEarly } from '../../../../node/backup/errors.ts'
 import { marksAt } from '../../../../node/backup/places/marks.ts'
 import { FolderPlace } from '../../../../node/backup/places/folder.ts'
 import { claimNamed, subjectsIn, volumesNamed } from '../../../../node/backup/state/objects.ts'
-import type { RestoreWish } from '../../../../node/backup/state/restore-wish.ts'
+import { noReview, type RestoreWish } from '../../../../node/backup/state/restore-wish.ts'
 import { restoreBackup, type RestoringParts } from '../../../../node/backup/state/restoring.ts'
 import { type Saved, saveWithVolumes } from '../../../../node/backup/state/saving.ts'
 import type { TakingParts } from '../../../../node/backup/state/taking.ts'
@@ -170,7 +170,7 @@ class Site {
       passphrase,
       source: { to: place.address },
     }
-    return restoreBackup(this.parts, await place.open(name), { ...usual, ...wish })
+    return restoreBackup({ ...this.parts, review: noReview }, await place.open(name), { ...usual, ...wish })
   }
 }
 

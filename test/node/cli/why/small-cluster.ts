@@ -26,6 +26,7 @@ import { HandLease, HandTakeover, HandWorks } from '../../../support/controllers
 import { eventually } from '../../../support/eventually.ts'
 import { FakeRuntime } from '../../../support/kubelet/fake-runtime.ts'
 import { testOptions } from '../../../support/kubelet/kubelet-bench.ts'
+import { ordinaryCluster, ordinaryMachine } from '../../../support/ordinary.ts'
 
 interface Manifest {
   readonly apiVersion: string
@@ -76,7 +77,6 @@ export class SmallCluster {
       transport: () => this.api.controllersTransport(),
       membership: { members: () => members, onChange: () => () => undefined },
       works: new HandWorks(),
-      refuses: () => Promise.resolve(false),
     }
     const runtime = new FakeRuntime(clock)
     runtime.addImage('docker.io/library/busybox:1')
@@ -100,10 +100,20 @@ export class SmallCluster {
     }
     this.#parts.push(
       createKubelet(
-        { copyWithData, ...common, ...network, lease: new HandLease(), transport, volumeTransport: transport, runtime },
+        {
+          ...ordinaryMachine,
+          copyWithData,
+          ...common,
+          ...network,
+          lease: new HandLease(),
+          transport,
+          volumeTransport: transport,
+          runtime,
+        },
         options,
       ),
       createControllers({
+        ...ordinaryCluster,
         features: loopFeatures,
         ...works,
         rootCa: this.api.authority.certificate,

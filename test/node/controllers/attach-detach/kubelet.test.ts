@@ -14,6 +14,7 @@ import { seededRandom } from '../../../../protocol/base/random.ts'
 import { CsiBench } from '../../../support/csi/bench.ts'
 import { Sidecars } from '../../../support/csi/sidecars.ts'
 import { eventually } from '../../../support/eventually.ts'
+import { ordinaryCluster } from '../../../support/ordinary.ts'
 
 const never = (): (() => void) => () => undefined
 
@@ -27,6 +28,7 @@ describe('controllers / attach detach / kubelet', function () {
     const { api: transport, driver } = bench
     const clock = systemClock()
     const controllers = createControllers({
+      ...ordinaryCluster,
       features: loopFeatures,
       transport: () => transport,
       clock,

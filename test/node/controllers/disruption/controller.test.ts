@@ -10,6 +10,7 @@ import { discoveredCatalog } from '../../../../node/controllers/resource-catalog
 import type { PodDisruptionBudget } from '../../../../node/objects/generated/policy-v1.ts'
 import { HandMembership, HandTakeover } from '../../../support/controllers/control-plane.ts'
 import { FakeApi, settle } from '../../../support/api/fake-api.ts'
+import { ordinaryCluster } from '../../../support/ordinary.ts'
 
 const apps = '/apis/apps/v1/namespaces/default'
 const budgets = '/apis/policy/v1/namespaces/default/poddisruptionbudgets'
@@ -40,12 +41,12 @@ describe('controllers / disruption / controller', () => {
     const client = createClient(api)
     informers = new Informers({ client, clock: api.clock, logger: silentLogger }, { freeze: true })
     controller = disruptionController({
+      ...ordinaryCluster,
       client,
       informers,
       clock: api.clock,
       membership: new HandMembership(api.clock),
       takeover: new HandTakeover(),
-      refuses: () => Promise.resolve(false),
       rootCa: '',
       agreedTimeMs: () => api.clock.wallMs(),
       catalog: discoveredCatalog(api, api.clock),

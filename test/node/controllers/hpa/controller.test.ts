@@ -14,6 +14,7 @@ import type { Scale } from '../../../../node/objects/generated/autoscaling-v1.ts
 import type { Pod } from '../../../../node/objects/generated/core-v1.ts'
 import { HandMembership, HandTakeover } from '../../../support/controllers/control-plane.ts'
 import { FakeApi, settle } from '../../../support/api/fake-api.ts'
+import { ordinaryCluster } from '../../../support/ordinary.ts'
 
 const hpaPath = '/apis/autoscaling/v2/namespaces/default/horizontalpodautoscalers'
 const refusal = (code: number, reason: string, message: string): ApiError => new ApiError({ kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Failure', reason, message, code })
@@ -92,6 +93,7 @@ describe('controllers / hpa / controller', () => {
     const client = createClient(api)
     informers = new Informers({ client, clock: api.clock, logger: silentLogger }, { freeze: true })
     controller = hpaController({
+      ...ordinaryCluster,
       client, informers, clock: api.clock, membership: new HandMembership(api.clock), takeover: new HandTakeover(), refuses: () => Promise.resolve(false), rootCa: '', agreedTimeMs: () => api.clock.wallMs(),
       catalog: discoveredCatalog(api, api.clock),
       events: (component) => ({ event: (object, type, reason, message) => void events.push(`${component} ${object.kind}/${object.name} ${type} ${reason}: ${message}`) }),

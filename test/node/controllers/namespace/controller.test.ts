@@ -11,6 +11,7 @@ import { discoveredCatalog } from '../../../../node/controllers/resource-catalog
 import type { Namespace } from '../../../../node/objects/generated/core-v1.ts'
 import { HandMembership, HandTakeover } from '../../../support/controllers/control-plane.ts'
 import { FakeApi, settle } from '../../../support/api/fake-api.ts'
+import { ordinaryCluster } from '../../../support/ordinary.ts'
 
 /** Counts what is asked, and how much of it at the same time; every answer takes a turn. */
 class CountingApi extends FakeApi {
@@ -31,12 +32,12 @@ describe('controllers / namespace / controller', () => {
   const client = createClient(api)
   const informers = new Informers({ client, clock: api.clock, logger: silentLogger }, { freeze: true })
   const controller = namespaceController({
+    ...ordinaryCluster,
     client,
     informers,
     clock: api.clock,
     membership: new HandMembership(api.clock),
     takeover: new HandTakeover(),
-    refuses: () => Promise.resolve(false),
     rootCa: '',
     agreedTimeMs: () => api.clock.wallMs(),
     catalog: discoveredCatalog(api, api.clock),

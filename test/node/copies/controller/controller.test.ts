@@ -34,6 +34,7 @@ import {
 } from '../../../support/copies/fixtures.ts'
 import { FakeApi, settle } from '../../../support/api/fake-api.ts'
 import { makeClaim, makeClass, makeNode } from '../../../support/volumes/volume-fixtures.ts'
+import { ordinaryCluster } from '../../../support/ordinary.ts'
 
 type Annotations = { readonly [name: string]: string | null }
 const volumePath = '/api/v1/persistentvolumes/v'
@@ -73,6 +74,7 @@ describe('copies / controller', () => {
       })
     }
     controllers = createControllers({
+      ...ordinaryCluster,
       features: loopFeatures,
       transport: () => api,
       clock: api.clock,

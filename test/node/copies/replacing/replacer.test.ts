@@ -42,6 +42,7 @@ function setUp({ gone = '', users = new Array<Pod>(), meant = [closed, filledFro
   for (const node of nodesWithout(gone)) caches.nodes.assume(api.put('/api/v1/nodes', node))
   const told: string[] = []
   const replacer = new Replacer({
+    featureLevel: () => Number.POSITIVE_INFINITY,
     ...deps,
     ...caches,
     takeover,

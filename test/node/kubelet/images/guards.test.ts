@@ -36,6 +36,7 @@ describe('kubelet / images / what a full disk removes', () => {
       imageFilesystem: async () => undefined,
     }
     const removal = new ImageRemoval({
+      isPinned: () => false,
       runtime,
       clock,
       logger: silentLogger,

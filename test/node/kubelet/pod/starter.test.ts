@@ -18,6 +18,7 @@ import { optionalInitAnnotation } from '../../../../node/objects/pods/optional-i
 import { FakeApi } from '../../../support/api/fake-api.ts'
 import { FakeRuntime } from '../../../support/kubelet/fake-runtime.ts'
 import { ended, makePod, makeSandbox, makeView, named } from '../../../support/kubelet/pod-fixtures.ts'
+import { ordinaryMachine } from '../../../support/ordinary.ts'
 
 describe('kubelet / pod / starter', () => {
   let folder: string
@@ -42,6 +43,7 @@ describe('kubelet / pod / starter', () => {
     runtime.sandboxes.set('s0', { ...makeSandbox(), address: '10.0.0.1' })
     const deps = { runtime, clock: api.clock, logger: silentLogger, transport: api }
     starter = new Starter({
+      ...ordinaryMachine,
       nodeCredentials: () => Promise.resolve([]),
       ...deps,
       images: new Images(deps, { ctrPath: 'false', endpoint: '', archivesDirectory: join(folder, 'archives'), dataDirectory: folder }),

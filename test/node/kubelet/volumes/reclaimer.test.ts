@@ -9,6 +9,7 @@ import type { PersistentVolume } from '../../../../node/objects/generated/core-v
 import { eventually } from '../../../support/eventually.ts'
 import { FakeApi } from '../../../support/api/fake-api.ts'
 import { makeVolume, onNode } from '../../../support/volumes/volume-fixtures.ts'
+import { ordinaryMachine } from '../../../support/ordinary.ts'
 
 const path = '/api/v1/persistentvolumes'
 const ending = (name: string, spec: PersistentVolume['spec'] = {}, metadata: PersistentVolume['metadata'] = {}, phase = 'Released'): PersistentVolume =>
@@ -26,7 +27,10 @@ describe('kubelet / volumes / reclaimer', () => {
     const folder = mkdtempSync(join(tmpdir(), 'shoal-reclaim-'))
     const api = new FakeApi()
     const events: string[] = []
-    const reclaimer = new Reclaimer({ transport: api, clock: api.clock, logger: silentLogger, recorder: { event: (_, type, reason) => events.push(`${type} ${reason}`) }, ready: { list: () => [] } }, { nodeName: 'n1', volumesDirectory: folder })
+    const reclaimer = new Reclaimer({
+      transport: api, clock: api.clock, logger: silentLogger, undoReach: ordinaryMachine.undoReach,
+      recorder: { event: (_, type, reason) => events.push(`${type} ${reason}`) }, ready: { list: () => [] },
+    }, { nodeName: 'n1', volumesDirectory: folder })
     try {
       for (const name of ['first', 'second', 'theirs']) {
         mkdirSync(join(folder, name))

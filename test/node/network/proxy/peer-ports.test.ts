@@ -63,6 +63,7 @@ describe('network / proxy / peer ports', () => {
     const listening = new Set(['22/tcp'])
     const ports = new PeerPorts(
       {
+        isGuest: false,
         edgePorts: ingressPorts,
         clock: api.clock,
         informers,

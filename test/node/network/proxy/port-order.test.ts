@@ -39,6 +39,7 @@ describe('network / proxy / the first user of a port', () => {
     const { clock } = api
     ports = new PeerPorts(
       {
+        isGuest: false,
         edgePorts: ingressPorts,
         clock,
         informers,

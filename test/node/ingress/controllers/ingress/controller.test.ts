@@ -8,6 +8,7 @@ import { ingressController } from '../../../../../node/ingress/controllers/ingre
 import { discoveredCatalog } from '../../../../../node/controllers/resource-catalog.ts'
 import { HandMembership, HandTakeover } from '../../../../support/controllers/control-plane.ts'
 import { FakeApi, settle } from '../../../../support/api/fake-api.ts'
+import { ordinaryCluster } from '../../../../support/ordinary.ts'
 
 function watching() {
   const api = new FakeApi()
@@ -16,12 +17,12 @@ function watching() {
   const due: string[] = []
   const warnings: string[] = []
   const controller = ingressController({
+    ...ordinaryCluster,
     client,
     informers,
     clock: api.clock,
     membership: new HandMembership(api.clock),
     takeover: new HandTakeover(),
-    refuses: () => Promise.resolve(false),
     rootCa: '',
     agreedTimeMs: () => api.clock.wallMs(),
     catalog: discoveredCatalog(api, api.clock),
