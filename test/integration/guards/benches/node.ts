@@ -137,6 +137,7 @@ export class NodeBench {
     const routes = {
       ...monitor.routes,
       ...memberRoutes({
+        handOverImages: () => Promise.resolve(),
         name,
         store,
         peer,
