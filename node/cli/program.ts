@@ -7,6 +7,7 @@ import { ShoalError } from '../base/errors.ts'
 import { flagOf } from '../config/read.ts'
 import { ownVersion } from '../platform/files/version.ts'
 import { flagUnsupported } from './errors.ts'
+import { otherWaysBack, waysBackAfter } from './going-back.ts'
 import { namingOnce } from './remote/naming.ts'
 import type { CliContext, CommonFlags, Flag, GivenOptions, Verb, VerbGroup } from './verb.ts'
 import { daemonVerb } from './verbs/run-daemon.ts'
@@ -64,6 +65,15 @@ function withVerbFirst(argv: readonly string[]): readonly string[] {
   return [...rest.slice(0, 1), ...flags, ...rest.slice(1)]
 }
 
+const seeHelp = '(see `shoal --help`)'
+
+/** Prints the error of a command, and answers the exit status. */
+function report(context: CliContext, error: unknown, command = ''): number {
+  const { lines, status } = describeError(error)
+  for (const line of [...lines, ...waysBackAfter(command, error)]) context.err(line)
+  return status
+}
+
 function attach(parent: Command, verb: Verb, context: CliContext, finish: (status: number) => void): void {
   const words = verb.usage.split(' ')
   const names = words.filter((word) => !/^[<[]/.test(word))
@@ -77,11 +87,17 @@ function attach(parent: Command, verb: Verb, context: CliContext, finish: (statu
   const flags = addFlags(command, verb.flags)
   const options = addOptions(command, verb.takesOptions === true ? context.options : [])
   if (verb.examples.length > 0) command.addHelpText('after', `\nExamples:\n${verb.examples.map((example) => `  ${example}`).join('\n')}`)
+  const waysBack = otherWaysBack(names.join(' ')).join('\n')
+  if (waysBack !== '') command.addHelpText('after', `\n${waysBack}`).showHelpAfterError(`${seeHelp}\n${waysBack}`)
   if (verb.takesCommand === true) command.passThroughOptions()
   for (const [flag, reason] of verb.refusedFlags ?? []) refuseFlag(command, new Option(flag), reason)
   command.action(async () => {
     const home = flags.home ?? context.home
-    finish(await verb.run(namingOnce({ ...context, home }, verb, flags), command.args, flags, options))
+    try {
+      finish(await verb.run(namingOnce({ ...context, home }, verb, flags), command.args, flags, options))
+    } catch (error) {
+      finish(report(context, error, names.join(' ')))
+    }
   })
 }
 
@@ -103,7 +119,8 @@ async function verbsFor([first]: readonly string[]): Promise<readonly VerbGroup[
 export async function runCli(argv: readonly string[], context: CliContext): Promise<number> {
   let status = 0
   const program = new Command('shoal')
-  program.description('Kubernetes without masters: every node runs the same daemon.').enablePositionalOptions().exitOverride().showHelpAfterError('(see `shoal --help`)')
+  program.description('Kubernetes without masters: every node runs the same daemon.')
+  program.enablePositionalOptions().exitOverride().showHelpAfterError(seeHelp)
   program.configureOutput({ writeOut: (text) => context.out(text.trimEnd()), writeErr: (text) => context.err(text.trimEnd()), ...(context.columns === undefined ? {} : { getOutHelpWidth: () => context.columns ?? 0 }) })
   program.version(`shoal ${ownVersion}`, '-V, --version', 'print the version')
   for (const { title, verbs, parents = {} } of await verbsFor(argv)) {
@@ -119,8 +136,6 @@ export async function runCli(argv: readonly string[], context: CliContext): Prom
     return status
   } catch (error) {
     if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : 2
-    const { lines, status: failed } = describeError(error)
-    for (const line of lines) context.err(line)
-    return failed
+    return report(context, error)
   }
 }
