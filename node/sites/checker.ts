@@ -1,5 +1,5 @@
 // Requests every site as a visitor would, and stores the results when they change. `shoal why`, the dashboard and
-// notifications read them there. docs/site-checks.md has the rules.
+// notifications read them there. docs/notifications.md has the rules.
 import { accountName, acmeNamespace, readSettings } from '../acme/model/account.ts'
 import { type Clock, withTimeout } from '../base/clock.ts'
 import { about, note, type Observation } from '../base/findings/finding.ts'

@@ -8,7 +8,7 @@ import { declaredErrors, type ErrorKind, type ErrorSpec } from '../../../node/ba
 import { findingCodes } from '../../../node/base/findings/codes.ts'
 import type { MetricSpec } from '../../../node/base/metrics.ts'
 import type { OptionSpec } from '../../../node/base/options.ts'
-import { verbs } from '../../../node/cli/verbs/registry.ts'
+import { verbGroups } from '../../../node/cli/verbs/registry.ts'
 import { environmentName } from '../../../node/config/read.ts'
 import { commandsPage } from './commands-page.ts'
 import { theftsTable } from '../identity/thefts.ts'
@@ -108,7 +108,7 @@ function securityPage(): string {
 /** Every page with the file that holds it. */
 export async function referencePages(): Promise<ReadonlyMap<string, string>> {
   return new Map([
-    ['docs/commands.md', commandsPage(verbs)],
+    ['docs/commands.md', commandsPage(verbGroups)],
     ['docs/options.md', await optionsPage()],
     ['docs/errors.md', await errorsPage()],
     ['docs/findings.md', findingsPage()],
