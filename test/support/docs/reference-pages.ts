@@ -11,6 +11,7 @@ import type { OptionSpec } from '../../../node/base/options.ts'
 import { verbGroups } from '../../../node/cli/verbs/registry.ts'
 import { environmentName } from '../../../node/config/read.ts'
 import { commandsPage } from './commands-page.ts'
+import { errorCodesPage } from './errors-page.ts'
 import { theftsTable } from '../identity/thefts.ts'
 
 const root = join(import.meta.dirname, '../../..')
@@ -70,8 +71,7 @@ export async function errorsPage(): Promise<string> {
   for (const exported of [...(await exportsOf('errors.ts')).values(), ...(await exportsOf('read.ts')).values()]) {
     for (const value of Object.values(exported)) if (isErrorKind(value)) specs.set(value.spec.code, value.spec)
   }
-  const rows = [...specs.values()].sort((a, b) => (a.code < b.code ? -1 : 1)).map((spec) => `| \`${spec.code}\` | ${spec.exitStatus ?? 1} | ${cell(spec.remedy)} |`)
-  return `# Errors\n\nGenerated from the declarations (\`npm run docs\`). An error message gives the cause and ends with a code. This page lists the remedy for each code.\n\n| code | exit status | remedy |\n| --- | --- | --- |\n${rows.join('\n')}\n`
+  return errorCodesPage([...specs.values()])
 }
 
 const codesHeading = '## Codes\n'
