@@ -8,9 +8,9 @@ Generated from the declarations (\`npm run docs\`). An error message gives the c
     shoal: CAUSE
       REMEDY (SHOAL_CODE)
 
-The daemon's log has the same in the fields \`message\`, \`remedy\` and \`code\` of \`error\`. In scripts, match on the code or
-the exit status: they stay the same across releases, while the wording may change. Problems that \`shoal why\` and
-\`shoal doctor\` report have [their own codes](findings.md).`
+The daemon's log has the same in the fields \`message\`, \`remedy\` and \`code\` of \`error\`. In scripts, match on the
+code or the exit status: they stay the same across releases, while the wording may change. Problems that \`shoal why\`
+and \`shoal doctor\` report have [their own codes](findings.md).`
 
 /** Words in lines of at most 120 columns. */
 const wrapped = (text: string): string => text.replaceAll(/(.{1,120})(?: |$)/g, '$1\n').trimEnd()
