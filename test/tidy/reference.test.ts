@@ -1,19 +1,12 @@
 // The reference pages say what the code declares: commands, options, errors and metrics. The README is short
 // and its index leads to every page, every benchmark is documented, and what pages link to or name as a path of the repository exists.
 import { deepEqual, equal, ok } from 'node:assert/strict'
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { existsSync, readdirSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
+import { headingsOf, pagesIn, proseOf, textOf } from '../support/docs/markdown.ts'
 import { recipeSteps } from '../support/docs/recipes.ts'
 import { referencePages } from '../support/docs/reference-pages.ts'
 import { root, sources } from './sources.ts'
-
-const textOf = (file: string): string => readFileSync(join(root, file), 'utf8')
-
-/** A page without its blocks of code. */
-const proseOf = (page: string): string => textOf(page).replaceAll(/^( *)```.*?^\1```$/gms, '')
-
-/** Pages under a folder, without those below it. */
-const pagesIn = (folder: string): readonly string[] => readdirSync(join(root, folder)).filter((name) => name.endsWith('.md')).map((name) => join(folder, name))
 
 const pages = ['.', 'docs', 'docs/unattended', 'docs/internals', 'protocol', 'test/bench'].flatMap(pagesIn)
 
@@ -22,10 +15,6 @@ function linksOf(page: string): readonly { readonly file: string; readonly headi
   const links = [...proseOf(page).matchAll(/\]\((?!\w+:)([^)#]*)(?:#([^)]+))?\)/g)]
   return links.map(([, to = '', heading]) => ({ file: to === '' ? page : join(dirname(page), to), heading }))
 }
-
-/** The names by which headings are linked to: lower case, no punctuation, hyphens for spaces. */
-const headingsOf = (page: string): readonly string[] =>
-  [...proseOf(page).matchAll(/^#+ (.*)$/gm)].map(([, text = '']) => text.toLowerCase().replaceAll(/[^\p{Letter}\p{Number}_ -]/gu, '').replaceAll(' ', '-'))
 
 /** What a page names in code type that is a path of the repository by its first folder, or a source file by its ending. */
 function missingPaths(page: string, fileNames: ReadonlySet<string>): readonly string[] {
