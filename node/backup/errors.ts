@@ -79,6 +79,26 @@ export const badSchedule = defineError<{ given: string; expected: string }>({
   exitStatus: 2,
 })
 
+export const noPolicy = defineError<Record<string, never>>({
+  code: 'SHOAL_NO_BACKUP_POLICY',
+  message: () => 'this cluster has no backup policy',
+  remedy: 'Create one, for example with `shoal backup s3://backups/home --every 1d --volumes`. Nothing was changed.',
+})
+
+export const policyTooEarly = defineError<{ what: string }>({
+  code: 'SHOAL_BACKUP_POLICY_TOO_EARLY',
+  message: ({ what }) => `${what} is not available while a node runs an older Shoal`,
+  remedy:
+    'Upgrade all nodes with `shoal upgrade`. Until then, repeat the command that set the schedule to back up now.',
+})
+
+export const backupUnfinished = defineError<{ what: string }>({
+  code: 'SHOAL_BACKUP_UNFINISHED',
+  message: ({ what }) => what,
+  remedy:
+    'Fix the cause, then run `shoal backup --now`. `shoal backups policy` shows the settings and the last result.',
+})
+
 export const notAVolumeArchive = defineError<{ claim: string; place: string }>({
   code: 'SHOAL_NO_VOLUME_ARCHIVE',
   message: ({ claim, place }) => `there is no archive of the volume of ${claim} in ${place}`,
@@ -156,7 +176,7 @@ export const badReplacement = defineError<{ given: string }>({
 
 export const scheduleChanged = defineError<Record<string, never>>({
   code: 'SHOAL_SCHEDULE_CHANGED',
-  message: () => 'the schedule was changed while a backup waited for its volumes',
+  message: () => 'the schedule was changed while a backup was running',
   remedy: 'No action is needed. The next backup uses the new schedule.',
 })
 

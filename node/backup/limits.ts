@@ -58,6 +58,8 @@ export const everyMostMs = 30 * 86_400_000
 /** How many backups of a schedule are kept unless people say so, and at most. The oldest are deleted. */
 export const keepDefault = 30
 export const keepMost = 1_000
+/** So long the last backup with a volume that later ones lack outlives its retention, unless people say otherwise. */
+export const keepRemovedDefault = '90d'
 /** One that failed is tried again after this time. */
 export const retryMs = 10 * 60_000
 /**
@@ -65,3 +67,10 @@ export const retryMs = 10 * 60_000
  * each time.
  */
 export const refusalsMost = 10
+
+/** A step of a backup that makes no progress for so long is reported. */
+export const stalledAfterMs = 60_000
+/** After so long it is given up. By then a silent bucket has been asked twice. */
+export const progressDeadlineMs = 10 * 60_000
+/** A step that does not wait for the place has so much more time: it may fetch a large image from another node. */
+export const localStepMs = 60 * 60_000

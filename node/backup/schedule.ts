@@ -1,10 +1,15 @@
 // Backups on a schedule: what the cluster is told in a Secret, and when the next one is due. Pure.
 import { durationsLevel } from '../../protocol/base/levels.ts'
 import { isAhead } from '../base/ahead.ts'
+import { timestamp } from '../base/clock.ts'
 import { durationMs, inSingleUnit } from '../base/durations.ts'
 import type { TrialRestore } from '../base/volume-status.ts'
+import { isTimeZone } from '../objects/cron.ts'
 import { badSchedule } from './errors.ts'
-import { everyLeastMs, everyMostMs, keepDefault, keepMost, retryMs } from './limits.ts'
+import { everyLeastMs, everyMostMs, keepDefault, keepMost, keepRemovedDefault, retryMs } from './limits.ts'
+import type { HeldBackupView } from './model/policy.ts'
+import { type Calendar, periods } from './retention.ts'
+import { dayMs, fitsDays, nextTimeMs, type TimeOfDay } from './times.ts'
 
 /** The Secret that has the schedule, with the keys of the bucket. People may write it themselves. */
 export const scheduleSecret = { namespace: 'kube-system', name: 'shoal-backup' } as const
@@ -15,12 +20,31 @@ export interface Schedule {
   /** As people wrote it: `6h`. */
   readonly every: string
   readonly everyMs: number
+  /** Without one, the interval counts from the last backup. */
+  readonly at: TimeOfDay | undefined
   readonly keep: number
+  readonly calendar: Calendar
+  /** For a `HeldBackup`. */
+  readonly keepRemovedMs: number
   /** Without one Secrets stay encrypted as they are. */
   readonly passphrase: string | undefined
   /** With the data of volumes. */
   readonly withVolumes: boolean
 }
+
+/** A backup that retention has spared since `sinceMs`, because it is the last one with this data. */
+export interface HeldBackup {
+  readonly name: string
+  readonly data: readonly string[]
+  readonly sinceMs: number
+}
+
+/** The same for people. */
+export const heldUntil = ({ name, data, sinceMs }: HeldBackup, { keepRemovedMs }: Schedule): HeldBackupView => ({
+  name,
+  data,
+  until: timestamp(sinceMs + keepRemovedMs),
+})
 
 /** How the last backup ended; kept in the agreed state. */
 export interface ScheduleRecord {
@@ -44,6 +68,10 @@ export interface ScheduleRecord {
   /** The newest attempt, if it failed. */
   readonly failedMs?: number | undefined
   readonly reason?: string | undefined
+  /** The step at which the running attempt makes no progress, and when that was noticed. */
+  readonly stalled?: string | undefined
+  readonly stalledMs?: number | undefined
+  readonly held?: readonly HeldBackup[] | undefined
 }
 
 /** Milliseconds of `30m`, `1h30m` or `1w`. Throws SHOAL_BAD_SCHEDULE. */
@@ -72,11 +100,43 @@ export function checkEveryLevel(text: string, featureLevel: number): void {
 }
 
 /** How many are kept. Throws SHOAL_BAD_SCHEDULE. */
-export function keepIn(text: string | undefined): number {
+export function keepIn(text: string | undefined, flag = '--keep', least = 1): number {
   const count = Number(text ?? keepDefault)
-  if (!Number.isInteger(count) || count < 1 || count > keepMost)
-    throw badSchedule.make({ given: `--keep ${text}`, expected: `a whole number from 1 to ${keepMost}` })
+  if (!Number.isInteger(count) || count < least || count > keepMost)
+    throw badSchedule.make({ given: `${flag} ${text}`, expected: `a whole number from ${least} to ${keepMost}` })
   return count
+}
+
+type Fields = { readonly [name: string]: string | undefined }
+
+const keepRemovedMostDays = 3650
+
+function keepRemovedIn(text = keepRemovedDefault): number {
+  const ms = durationMs(text)
+  if (ms !== undefined && ms <= keepRemovedMostDays * dayMs) return ms
+  const expected = `a duration from 0 to ${keepRemovedMostDays}d, such as 90d`
+  throw badSchedule.make({ given: `--keep-removed ${text}`, expected })
+}
+
+function calendarIn(fields: Fields): Calendar {
+  const zone = fields['time-zone'] ?? 'UTC'
+  if (zone !== 'UTC' && !isTimeZone(zone))
+    throw badSchedule.make({ given: `--time-zone ${zone}`, expected: 'an IANA time zone, such as Europe/Berlin' })
+  const given = periods.filter((period) => fields[`keep-${period}`] !== undefined)
+  const counts = new Map(given.map((period) => [period, keepIn(fields[`keep-${period}`], `--keep-${period}`, 0)]))
+  return { counts, zone }
+}
+
+function timeOfDayIn({ at, every = '' }: Fields, zone: string): TimeOfDay | undefined {
+  if (at === undefined) return undefined
+  const [, hours, minutes] = /^([01]?\d|2[0-3]):([0-5]\d)$/.exec(at) ?? []
+  if (hours === undefined) throw badSchedule.make({ given: `--at ${at}`, expected: 'a time of day, such as 03:30' })
+  if (!fitsDays(everyIn(every)))
+    throw badSchedule.make({
+      given: `--every ${every} at ${at}`,
+      expected: 'whole days, an interval that divides a day, or --no-at',
+    })
+  return { sinceMidnightMs: (Number(hours) * 60 + Number(minutes)) * 60_000, zone }
 }
 
 /** The field of the Secret that names the projects which a trial restore starts. */
@@ -86,7 +146,7 @@ export const trialStartField = 'trial-start'
 export const projectsIn = (text = ''): readonly string[] => [...new Set(text.match(/[^\s,]+/g))]
 
 /** The schedule that a Secret has. Throws SHOAL_BAD_SCHEDULE. */
-export function scheduleIn(fields: { readonly [name: string]: string | undefined }): Schedule {
+export function scheduleIn(fields: Fields): Schedule {
   const { to = '', every = '', keep, passphrase, volumes = 'false' } = fields
   if (to === '')
     throw badSchedule.make({
@@ -101,7 +161,18 @@ export function scheduleIn(fields: { readonly [name: string]: string | undefined
       given: 'volumes: true',
       expected: "a field `passphrase` as well, to encrypt the volumes' keys",
     })
-  return { to, every, everyMs: everyIn(every), keep: keepIn(keep), passphrase, withVolumes }
+  const calendar = calendarIn(fields)
+  return {
+    to,
+    every,
+    everyMs: everyIn(every),
+    at: timeOfDayIn(fields, calendar.zone),
+    keep: keepIn(keep),
+    calendar,
+    keepRemovedMs: keepRemovedIn(fields['keep-removed']),
+    passphrase,
+    withVolumes,
+  }
 }
 
 /**
@@ -109,11 +180,12 @@ export function scheduleIn(fields: { readonly [name: string]: string | undefined
  * attempt lies in the future. A backup that lacks volumes is not repeated early: its likes would push out the whole
  * ones.
  */
-export function dueMs({ to, everyMs }: Schedule, record: ScheduleRecord | undefined, nowMs: number): number {
+export function dueMs({ to, everyMs, at }: Schedule, record: ScheduleRecord | undefined, nowMs: number): number {
   if (record === undefined || record.to !== to || !hasAttempt(record)) return 0
   const lastMs = record.failedMs ?? record.begunMs ?? record.savedMs ?? 0
   if (isAhead(lastMs, nowMs)) return 0
-  return lastMs + (record.failedMs === undefined ? everyMs : Math.min(retryMs, everyMs))
+  if (record.failedMs !== undefined) return lastMs + Math.min(retryMs, everyMs)
+  return at === undefined ? lastMs + everyMs : nextTimeMs(at, everyMs, lastMs)
 }
 
 /** Whether a backup has been made or has failed since the schedule was set. */
@@ -122,13 +194,27 @@ export const hasAttempt = (record: ScheduleRecord | undefined): boolean =>
 
 /**
  * The record after the schedule is set, which makes a backup and a trial due. The same location keeps the results of
- * its trials: the new backup shares its data with the old ones, so a sample that failed must be read again.
+ * its trials: the new backup shares its data with the old ones, so a sample that failed must be read again. It also
+ * keeps the dates of held backups.
  */
 export function afterScheduling(to: string, before: ScheduleRecord | undefined): ScheduleRecord | undefined {
-  if (before?.to !== to || before.trial === undefined) return undefined
+  if (before?.to !== to || (before.trial ?? before.held) === undefined) return undefined
+  const trial = before.trial === undefined ? undefined : { ...before.trial, isRequested: true }
   // With the interval, a command that asks an older daemon would take this for the result of the first backup.
-  return { to, every: '', trial: { ...before.trial, isRequested: true } }
+  return { to, every: '', trial, held: before.held }
 }
+
+/** The record while an attempt runs, which names the step that has stalled, if any. */
+export const whileRunning = (
+  of: Pick<ScheduleRecord, 'to' | 'every'>,
+  before: ScheduleRecord | undefined,
+  stall?: Pick<ScheduleRecord, 'stalled' | 'stalledMs'>,
+): ScheduleRecord => ({
+  ...(before?.to === of.to ? before : {}),
+  ...of,
+  stalled: stall?.stalled,
+  stalledMs: stall?.stalledMs,
+})
 
 /** The record after an attempt that has failed: it still names the last backup that this place got. */
 export const afterFailure = (
@@ -136,4 +222,4 @@ export const afterFailure = (
   before: ScheduleRecord | undefined,
   failedMs: number,
   reason: string,
-): ScheduleRecord => ({ ...(before?.to === of.to ? before : {}), ...of, failedMs, reason })
+): ScheduleRecord => ({ ...whileRunning(of, before), failedMs, reason })

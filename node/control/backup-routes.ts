@@ -1,22 +1,17 @@
 // What the control socket answers about backups.
 import { Readable } from 'node:stream'
-import { checkSelectionLevel, listSources } from '../backup/state/contents.ts'
+import { listSources } from '../backup/state/contents.ts'
 import { clientScheme, openPlace } from '../backup/places/place.ts'
-import { afterScheduling, checkEveryLevel, scheduleIn, scheduleSecret } from '../backup/schedule.ts'
+import { scheduleSecret } from '../backup/schedule.ts'
 import { fillingVolumes } from '../backup/state/filling.ts'
 import type { ListSnapshots } from '../backup/state/finding-data.ts'
-import { restoreCommitMs } from '../backup/state/limits.ts'
-import { saveSecret } from '../backup/state/place-secrets.ts'
 import { restoreBackup, type RestoringParts } from '../backup/state/restoring.ts'
-import { checkVolumesLevel } from '../backup/state/saving.ts'
-import { readScheduleRecord, scheduleRecordWrite } from '../backup/state/scheduled.ts'
 import { saveSingle } from '../backup/state/single.ts'
 import { type Sealed, takeBackup, type TakingParts } from '../backup/state/taking.ts'
 import { selectionIn } from '../backup/volumes/selection.ts'
 import { passphraseHeader, placeHeader, type RestoreReport } from '../base/control.ts'
 import { ifNotFound } from '../client/errors.ts'
 import { secrets } from '../client/resource-types.ts'
-import { agreedLevel } from '../peer/writes/feature-levels.ts'
 import type { ControlRoutes } from './control-server.ts'
 import { handling, type Requests } from './handlers.ts'
 import { rehearsalIn } from '../backup/state/objects.ts'
@@ -57,6 +52,7 @@ async function restore(parts: Parts, { query, headers, stream, caller }: Request
   return restoreProject(restoring, stream, wish, query.as)
 }
 
+const policy = () => import('../backup/policy/stored.ts')
 const takeover = () => import('./restoring/takeover.ts')
 
 function checkNoRehearsal({ store }: Parts): void {
@@ -74,27 +70,21 @@ export function backupRoutes(parts: Parts): ControlRoutes {
     backupSources: ({ body }) => listSources(parts, selectionIn(body.selection)),
     backupWithVolumes: async ({ body }) => {
       checkNoRehearsal(parts)
-      return saveSingle(
-        parts,
-        body.fields,
-        sealedIn(body) ?? { passphrase: '', withKeys: false },
-        selectionIn(body.selection),
-      )
+      return saveSingle(parts, body.fields, sealedIn(body) ?? { passphrase: '', withKeys: false }, body.selection)
     },
     connectFolder: async ({ query, stream }) => {
       const { connectFolder } = await import('../backup/places/client/client-place.ts')
       return connectFolder(query.address, stream)
     },
+    backupPolicy: async () => ({ policy: (await policy()).viewPolicy(parts) }),
     scheduleBackups: async ({ body }) => {
       checkNoRehearsal(parts)
-      const { fields } = body
-      const { to, every, withVolumes } = scheduleIn(fields)
-      checkEveryLevel(every, agreedLevel(parts.store))
-      if (withVolumes) checkVolumesLevel(parts.store)
-      checkSelectionLevel(parts.store, selectionIn(fields))
-      await saveSecret(parts.client, scheduleSecret.name, fields)
-      const record = afterScheduling(to, readScheduleRecord(parts.store))
-      await parts.peer.agreed.commit({ conditions: [], writes: [scheduleRecordWrite(record)] }, restoreCommitMs)
+      await (await policy()).changePolicy(parts, body.fields)
+    },
+    backUpNow: async () => {
+      checkNoRehearsal(parts)
+      const { requestBackup } = await import('../backup/policy/requests.ts')
+      await requestBackup({ ...parts, agreed: parts.peer.agreed })
     },
     unscheduleBackups: () =>
       parts.client

@@ -28,6 +28,7 @@ import type { RecoveryPreview } from '../base/findings/recovery-preview.ts'
 import type { OriginReport, PendingHost, PendingWorkload } from '../base/restoring/status.ts'
 import type { DeletedVolumeStatus } from '../base/volume-status.ts'
 import type { ClaimReport, ListedVolume, MovesReport, SetAsideSummary } from '../copies/api.ts'
+import { policyRoutes } from './backups/declarations.ts'
 import {
   encodedText,
   encodedTextsByName,
@@ -331,18 +332,7 @@ export const controlRoutes = {
     reveals: 'what a backup writes to that folder',
     answer: bytes,
   }),
-  scheduleBackups: route('PUT', '/backup/schedule', {
-    access: 'administrator',
-    scope: 'cluster',
-    body: { fields: textsByName },
-    destroys: 'the previous schedule, and backups beyond the number to keep',
-    reveals: 'all objects, and volumes if asked, to the destination',
-  }),
-  unscheduleBackups: route('DELETE', '/backup/schedule', {
-    access: 'administrator',
-    scope: 'cluster',
-    destroys: 'the schedule',
-  }),
+  ...policyRoutes,
   restore: restoreRoute('/restore'),
   // For requests with a field that 0.2.0 would ignore. It does not know this path, and so changes nothing.
   restoreV2: restoreRoute('/restore/v2'),

@@ -170,7 +170,7 @@ function firstOfDay(localDayMs: number, hours: readonly number[], minutes: reado
 const formats = new Map<string, Intl.DateTimeFormat>()
 
 /** How far the zone's clocks are ahead of UTC at that moment. */
-function offsetMs(zone: string, atMs: number): number {
+export function offsetMs(zone: string, atMs: number): number {
   if (zone === 'UTC' || zone === 'Etc/UTC') return 0
   let format = formats.get(zone)
   if (format === undefined) {

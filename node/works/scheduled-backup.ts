@@ -1,24 +1,30 @@
 // Makes backups on the cluster's schedule, on whichever peer runs the controllers. How each ended is noted in the
 // agreed state. The new one is there, and was read back, before old ones go, so a place that is full or away keeps what
 // it has.
+import type { Write } from '../../protocol/message/transaction.ts'
 import { scheduleChanged } from '../backup/errors.ts'
 import { imageLacksOf } from '../backup/file/images.ts'
 import type { SurveyParts } from '../backup/state/contents.ts'
+import { heldText } from '../backup/model/policy.ts'
 import { scheduledTimeoutMs, trialNamespace } from '../backup/model/report.ts'
 import type { StartingParts } from '../backup/projects/starting.ts'
 import { hasStagedVolumes } from '../backup/state/transient.ts'
 import { namespaceKey } from '../backup/state/writes.ts'
 import { openPlace } from '../backup/places/place.ts'
 import { thinOut } from '../backup/places/thinning.ts'
+import { Watchdog, type Watching } from '../backup/places/watchdog.ts'
+import { backupRequestKey } from '../backup/policy/requests.ts'
 import {
   afterFailure,
   dueMs,
   hasAttempt,
+  type HeldBackup,
+  heldUntil,
   type Schedule,
   type ScheduleRecord,
   scheduleSecret,
+  whileRunning,
 } from '../backup/schedule.ts'
-import { sparedBackups } from '../backup/state/history.ts'
 import { longPatienceMs, shortPatienceMs } from '../backup/state/limits.ts'
 import { rehearsalIn } from '../backup/state/objects.ts'
 import { type Saved, saveObjects, saveWithVolumes } from '../backup/state/saving.ts'
@@ -26,6 +32,7 @@ import {
   readSchedule,
   readScheduleRecord,
   scheduleFields,
+  scheduleRecordKey,
   scheduleRecordWrite,
   scheduleSecretKey,
   storedReportLease,
@@ -39,7 +46,7 @@ import { messageOf } from '../base/errors.ts'
 import type { Logger } from '../base/logger.ts'
 import type { WorkResult } from '../base/work-queue.ts'
 import type { Client } from '../client/client.ts'
-import type { Controller, ControllerDeps, ControllerFactory, KeySink } from '../controllers/controller.ts'
+import type { Controller, ControllerDeps, KeySink } from '../controllers/controller.ts'
 import { bucketHolder } from '../copies/api.ts'
 import type { OpenImages } from '../images/model/contents.ts'
 import { revealing } from '../peer/keys/secrets-at-rest.ts'
@@ -63,8 +70,8 @@ export interface ScheduledParts extends SurveyParts, Pick<StartingParts, 'summar
 
 /** Makes the controller. Each task has a key, so that the others go on while a backup or a trial takes its time. */
 export const scheduledBackup =
-  (parts: ScheduledParts): ControllerFactory =>
-  (deps) =>
+  (parts: ScheduledParts) =>
+  (deps: Pick<ControllerDeps, 'client' | 'events'>): Controller =>
     new ScheduledBackup(parts, deps)
 
 class ScheduledBackup implements Controller {
@@ -76,7 +83,7 @@ class ScheduledBackup implements Controller {
   #tidied: { readonly atMs: number; readonly revision: number | undefined } | undefined
   #unnamedPlaces: readonly string[] = []
 
-  constructor(parts: ScheduledParts, { client, events }: ControllerDeps) {
+  constructor(parts: ScheduledParts, { client, events }: Pick<ControllerDeps, 'client' | 'events'>) {
     this.#parts = { ...parts, client }
     this.#events = events
     this.#state = revealing(
@@ -141,10 +148,15 @@ class ScheduledBackup implements Controller {
     const { store, peer, clock, logger } = this.#parts
     const record = readScheduleRecord(store)
     const revision = this.#revision
-    // What was made for one schedule must not pass for the first backup of the next.
-    const conditions = [unchanged(store, scheduleSecretKey)]
+    const isRequested = store.get(backupRequestKey) !== undefined
+    // What was made for one schedule must not pass for the first backup of the next, nor answer a later request.
+    const conditions = [
+      unchanged(store, scheduleSecretKey),
+      ...(isRequested ? [unchanged(store, backupRequestKey)] : []),
+    ]
+    const answer: readonly Write[] = isRequested ? [{ kind: 'delete', key: backupRequestKey }] : []
     const note = async (next: ScheduleRecord | undefined): Promise<void> => {
-      await peer.agreed.commit({ conditions, writes: [scheduleRecordWrite(next)] }, backupRecordCommitMs)
+      await peer.agreed.commit({ conditions, writes: [scheduleRecordWrite(next), ...answer] }, backupRecordCommitMs)
     }
     const check = (): void => {
       signal.throwIfAborted()
@@ -153,14 +165,20 @@ class ScheduledBackup implements Controller {
     let of = { to: '', every: '' }
     try {
       const found = readSchedule(this.#state)
-      if (found === undefined) return record === undefined ? undefined : await note(undefined)
+      if (found === undefined) return record === undefined && !isRequested ? undefined : await note(undefined)
       const { schedule, access } = found
       of = { to: schedule.to, every: schedule.every }
       const begunMs = clock.wallMs()
-      if (begunMs < dueMs(schedule, record, begunMs)) return
+      // A stall in the record is that of an attempt that ended with its node.
+      if (!isRequested && record?.stalled === undefined && begunMs < dueMs(schedule, record, begunMs)) return
       const place = await openPlace(schedule.to, access)
-      const saved = await this.#save(schedule, place, !hasAttempt(record), check)
-      const finished = await this.#finish(schedule, place, saved)
+      const watching = { check, report: this.#stallReporter(of, revision) }
+      const saved = await new Watchdog(clock, place, watching).run((watched, proceed) =>
+        this.#save(schedule, watched, isRequested || !hasAttempt(record), proceed),
+      )
+      const heldBefore = (record?.to === of.to ? record.held : undefined) ?? []
+      const pruned = await this.#prune(schedule, place, saved, heldBefore, watching)
+      const finished = { ...this.#finish(schedule, place, saved), ...pruned }
       const isReadable = place.warning === undefined
       // A trial may have ended meanwhile.
       const trial = isReadable && record?.to === of.to ? readScheduleRecord(store)?.trial : undefined
@@ -169,23 +187,40 @@ class ScheduledBackup implements Controller {
       if (signal.aborted || scheduleChanged.is(error)) return
       const reason = messageOf(error)
       // What is wrong with the Secret is said once.
-      if (record?.reason === reason && record.to === of.to && of.to === '') return
+      if (record?.reason === reason && record.to === of.to && of.to === '' && !isRequested) return
       logger.warn('the backup on schedule failed', { to: of.to, error })
       this.#warn('BackupFailed', reason)
       await note(afterFailure(of, readScheduleRecord(store), clock.wallMs(), reason))
     }
   }
 
-  /** Somebody waits for the first backup of a schedule; later ones give a machine the time to start again. */
+  /** Makes the function that keeps the record's word of a stalled step up to date. */
+  #stallReporter(of: Pick<ScheduleRecord, 'to' | 'every'>, revision: number | undefined): Watching['report'] {
+    const { store, peer, clock, logger } = this.#parts
+    let isWriting = false
+    return (stalled) => {
+      const record = readScheduleRecord(store)
+      if (isWriting || record?.stalled === stalled || this.#revision !== revision) return
+      isWriting = true
+      const next = whileRunning(of, record, stalled === undefined ? undefined : { stalled, stalledMs: clock.wallMs() })
+      const conditions = [unchanged(store, scheduleSecretKey), unchanged(store, scheduleRecordKey)]
+      void peer.agreed
+        .commit({ conditions, writes: [scheduleRecordWrite(next)] }, backupRecordCommitMs)
+        .catch((error: unknown) => logger.debug('a stalled backup could not be recorded', { error }))
+        .finally(() => (isWriting = false))
+    }
+  }
+
+  /** Somebody waits for a first or requested backup; later ones give a machine the time to start again. */
   #save(
     { passphrase, withVolumes, everyMs }: Schedule,
     place: Place,
-    isFirst: boolean,
+    isAwaited: boolean,
     check: () => void,
   ): Promise<Saved> {
     const sealed = passphrase === undefined ? undefined : { passphrase, withKeys: false }
     if (sealed === undefined || !withVolumes) return saveObjects(this.#parts, place, sealed)
-    const patienceMs = isFirst ? shortPatienceMs : longPatienceMs
+    const patienceMs = isAwaited ? shortPatienceMs : longPatienceMs
     return saveWithVolumes(this.#parts, place, sealed, {
       by: scheduleAsker,
       to: bucketHolder,
@@ -196,34 +231,49 @@ class ScheduledBackup implements Controller {
     })
   }
 
-  /** Thins out, and tells of what is amiss. A place that gives nothing up has the backup all the same. */
-  async #finish(
-    { to, keep, passphrase }: Schedule,
+  /** Applies the retention. A place that gives nothing up has the backup all the same. */
+  async #prune(
+    schedule: Schedule,
+    place: Place,
+    saved: Saved,
+    heldBefore: readonly HeldBackup[],
+    watching: Watching,
+  ): Promise<Pick<ScheduleRecord, 'held' | 'unthinned'>> {
+    const { store, peer, clock } = this.#parts
+    const { planPruning } = await import('../backup/policy/pruning.ts')
+    try {
+      const held = await new Watchdog(clock, place, watching).run(async (watched) => {
+        const plan = await planPruning({ store, agreed: peer.agreed, clock }, watched, schedule, saved, heldBefore)
+        const removed = await thinOut(watched, plan.keeping)
+        return plan.held.filter(({ name }) => !removed.includes(name))
+      })
+      const added = held.filter(({ name }) => !heldBefore.some((known) => known.name === name))
+      for (const one of added) this.#warn('LastBackupOfData', heldText(heldUntil(one, schedule)))
+      return held.length === 0 ? {} : { held }
+    } catch (error) {
+      watching.check?.()
+      this.#warn('BackupsNotThinned', messageOf(error))
+      return { held: heldBefore, unthinned: messageOf(error) }
+    }
+  }
+
+  /** Tells of what is amiss. */
+  #finish(
+    { to }: Schedule,
     place: Place,
     { name, savedMs, sizeBytes, volumes, images, head, uncovered }: Saved,
-  ): Promise<Partial<ScheduleRecord>> {
-    const { logger, store, peer, clock } = this.#parts
+  ): Partial<ScheduleRecord> {
+    const { logger } = this.#parts
     const lacks = volumes === undefined ? [] : [...lacksOf(volumes), ...imageLacksOf(images)]
     const more = lacks.length > lacksNamed ? ` and ${lacks.length - lacksNamed} more` : ''
     const lacking =
       lacks.length === 0 ? undefined : `${name} lacks the data of ${lacks.slice(0, lacksNamed).join(', ')}${more}`
-    const { cluster } = head
-    const findNeeded = async (): Promise<readonly string[]> => {
-      const spared = await sparedBackups({ store, agreed: peer.agreed, cluster, clock }, place, volumes !== undefined)
-      if (volumes === undefined || lacking === undefined) return spared
-      const { lastWithData } = await import('../backup/state/earlier.ts')
-      return [...spared, ...(await lastWithData({ place, cluster, passphrase }, { volumes, images }))]
-    }
-    const unthinned = await findNeeded()
-      .then((needed) => thinOut(place, { cluster, count: keep, newest: name, needed }))
-      .then(() => undefined, messageOf)
     if (lacking === undefined) logger.info('a backup was made', { to, name, sizeBytes })
     else logger.warn('a backup lacks volumes', { to, name, lacks })
     if (lacking !== undefined) this.#warn('BackupIncomplete', lacking)
     if (uncovered !== undefined) this.#warn('BackupLacksFolders', `${name} lacks ${uncovered}`)
     if (place.warning !== undefined) this.#warn('BackupNotReadBack', place.warning)
-    if (unthinned !== undefined) this.#warn('BackupsNotThinned', unthinned)
-    return { savedMs, name, sizeBytes, volumes: head.volumes?.saved, lacking, uncovered, unthinned }
+    return { savedMs, name, sizeBytes, volumes: head.volumes?.saved, lacking, uncovered }
   }
 
   #warn(reason: string, message: string): void {

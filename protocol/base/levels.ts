@@ -79,3 +79,6 @@ export const exactResultsLevel = 13
 
 /** The leader records which nodes are unhealthy (`protocol/health`), and a peer may get its lease through another. */
 export const healthLevel = 13
+
+/** Every peer that may run the backup schedule knows its time of day and its retention, and backs up on request. */
+export const backupPolicyLevel = 13

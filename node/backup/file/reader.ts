@@ -113,7 +113,7 @@ async function readHead(from: Taker): Promise<{ readonly head: BackupHead; reado
   if (first < 0 || second < 0 || !(Number.isInteger(version) && version >= firstVersion))
     throw backupDamaged.make({ found: 'its header is incomplete' })
   const head = parsed(start.toString('utf8', first + 1, second))
-  const { cluster, revision, objects, made, newest, seal, volumes, images } = head
+  const { cluster, revision, objects, made, newest, seal, volumes, images, leftOut } = head
   if (
     typeof cluster !== 'string' ||
     typeof revision !== 'number' ||
@@ -128,6 +128,7 @@ async function readHead(from: Taker): Promise<{ readonly head: BackupHead; reado
   const counts = {
     ...(isObject(volumes) ? { volumes: countsIn(volumes) } : {}),
     ...(isObject(images) ? { images: countsIn(images) } : {}),
+    ...(typeof leftOut === 'number' ? { leftOut } : {}),
   }
   const times = {
     ...(head['history'] === undefined ? {} : { history: stringsIn(head, 'history') }),

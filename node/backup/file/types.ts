@@ -38,7 +38,9 @@ export interface BackupHead {
   readonly seal?: Seal
   /** Of a backup with volumes: how many it has, and how many it lacks. */
   readonly volumes?: { readonly saved: number; readonly lacking: number }
-  /** The same for the images that no registry has, if its objects name any. */
+  /** Of a backup with volumes: how many other volumes, host folders and images a restore would miss, if any. */
+  readonly leftOut?: number
+  /** How many it has and lacks of the images that no registry has, if its objects name any. */
   readonly images?: { readonly saved: number; readonly lacking: number }
 }
 

@@ -39,6 +39,8 @@ export interface BackupReport {
   readonly awaitedSince?: string | undefined
   /** Why the last attempt made no backup. */
   readonly failure?: string | undefined
+  /** The step at which the running backup makes no progress. */
+  readonly stalled?: string | undefined
   /** Which volumes and images the newest backup lacks, and why. */
   readonly lacking?: string | undefined
   /** Names the host folders that the schedule neither includes nor excludes. */
@@ -69,6 +71,7 @@ export function reportOf(lease: { readonly metadata: ObjectMeta } | undefined): 
     savedAt: text('savedAt'),
     awaitedSince: text('awaitedSince'),
     failure: text('failure'),
+    stalled: text('stalled'),
     lacking: text('lacking'),
     uncovered: text('uncovered'),
     trial: trialIn(note['trial']),

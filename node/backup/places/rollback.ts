@@ -1,5 +1,6 @@
 // Finds the backups from before a rollback: their cluster or one of its volumes was set back to a snapshot, so they
 // have data that later backups lack. The cluster has forgotten them, but their place has not.
+import type { Readable } from 'node:stream'
 import { timestamp } from '../../base/clock.ts'
 import { isUnknownTime } from '../../copies/api.ts'
 import { backupDamaged, backupTooNew, notABackup } from '../errors.ts'
@@ -12,8 +13,11 @@ import type { Place } from './types.ts'
 const comparedMost = 16
 
 /** Undefined for a file that is no backup that this release reads. Throws SHOAL_BACKUP_PLACE_FAILED. */
-async function headOf(place: Place, name: string): Promise<BackupHead | undefined> {
-  const content = await place.open(name)
+export const headOf = async (place: Place, name: string): Promise<BackupHead | undefined> =>
+  headIn(await place.open(name))
+
+/** The same for a file that is open, and is closed then. */
+export async function headIn(content: Readable): Promise<BackupHead | undefined> {
   try {
     return await readBackupHead(content)
   } catch (error) {

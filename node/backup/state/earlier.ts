@@ -10,6 +10,7 @@ import type { Backup, BackupVolume } from '../file/types.ts'
 import { hasSnapshot } from '../places/marks.ts'
 import { clusterPrefix, madeMs } from '../places/names.ts'
 import type { Place } from '../places/types.ts'
+import { isNodeTie } from '../volumes/sources.ts'
 import { claimNamed, claimsPrefix, systemSecretsPrefix } from './objects.ts'
 
 /** The backups of one cluster in one place. */
@@ -36,10 +37,15 @@ async function read({ place, passphrase }: BackupSeries, name: string): Promise<
   }
 }
 
-/** The backup's copy of the claim, if it is still the same claim and a new backup would have the copy's key. */
-function usableCopy({ entries }: Backup, { claim, copy }: BackupVolume, store: StateReader): BackupVolume['copy'] {
+/** Whether the cluster's claim of this name is the one that the backup has. */
+function isSameClaim({ entries }: Backup, claim: string, store: StateReader): boolean {
   const uid = stringIn(entries.find(({ key }) => key === claimsPrefix + claim)?.object, 'metadata', 'uid')
-  const isSame = folderIn(claim) !== undefined || uid === claimNamed(store, claim)?.metadata.uid
+  return uid === claimNamed(store, claim)?.metadata.uid
+}
+
+/** The backup's copy of the claim, if it is still the same claim and a new backup would have the copy's key. */
+function usableCopy(backup: Backup, { claim, copy }: BackupVolume, store: StateReader): BackupVolume['copy'] {
+  const isSame = folderIn(claim) !== undefined || isSameClaim(backup, claim, store)
   if (copy === undefined || !isSame) return undefined
   const secret = systemSecretsPrefix + keySecretName(keyOfRepository(copy.repository))
   return store.get(secret) === undefined ? undefined : copy
@@ -88,4 +94,24 @@ export async function lastWithData(
     if (backup === undefined || claims.size + images.size < lacking) kept.push(name)
   }
   return kept
+}
+
+/**
+ * Names the volumes with these keys in an earlier backup, except those that live on in `current`: a volume that has
+ * moved has a new key, but the same claim.
+ */
+export async function discontinuedData(
+  series: BackupSeries,
+  store: StateReader,
+  { name, keys }: { readonly name: string; readonly keys: ReadonlySet<string> },
+  current: readonly BackupVolume[],
+): Promise<readonly string[]> {
+  const backup = await read(series, name)
+  if (backup === undefined) return ['data that cannot be listed with the present passphrase']
+  const saved = new Set(current.filter(({ copy }) => copy !== undefined).map(({ claim }) => claim))
+  return backup.volumes
+    .filter((volume) => volume.copy !== undefined && keys.has(keyOfRepository(volume.copy.repository)))
+    .filter((volume) => !isNodeTie(volume))
+    .map(({ claim }) => claim)
+    .filter((claim) => !saved.has(claim) || !isSameClaim(backup, claim, store))
 }

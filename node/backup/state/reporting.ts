@@ -22,7 +22,7 @@ export async function publishReport(state: StateReader, client: Client, clock: C
     await resource.delete(name, namespace).catch(ifNotFound(undefined))
     return
   }
-  const { savedMs, reason, lacking, uncovered, trial } = readScheduleRecord(state) ?? {}
+  const { savedMs, reason, stalled, lacking, uncovered, trial } = readScheduleRecord(state) ?? {}
   const times =
     savedMs === undefined
       ? { awaitedSince: reportOf(lease)?.awaitedSince ?? timestamp(clock.wallMs()) }
@@ -32,6 +32,7 @@ export async function publishReport(state: StateReader, client: Client, clock: C
     every: fields['every'] ?? '',
     ...times,
     failure: reason,
+    stalled,
     lacking,
     uncovered,
     trial,

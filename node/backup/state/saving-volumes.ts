@@ -49,6 +49,8 @@ export interface VolumesOrder {
   /** Is called between two looks, and throws if the backup is wanted no more. */
   readonly check?: () => void
   readonly selection?: Selection | undefined
+  /** Of a single backup: what the policy of the same place selects. */
+  readonly scheduled?: Selection | undefined
 }
 
 /** What the place has of each volume when all are there, or waiting is of no more use. */

@@ -10,9 +10,10 @@ import { checkSelectionLevel, planFolders, type SurveyParts, titlesOf } from './
 import { saveMark } from '../places/marks.ts'
 import { backupName, clusterPrefix } from '../places/names.ts'
 import type { Place } from '../places/types.ts'
-import { selectionIn, uncoveredText } from '../volumes/selection.ts'
+import { isSelected, selectionIn, uncoveredText } from '../volumes/selection.ts'
 import { type SavingParts, saveVolumes, type VolumesOrder } from './saving-volumes.ts'
 import { type Sealed, takeBackup, type Taken, type TakingParts } from './taking.ts'
+import { lastingSubjects } from './transient.ts'
 
 /** A backup that is there, and was read back. */
 export interface Saved {
@@ -77,8 +78,14 @@ export async function saveWithVolumes(
   const wanted = folders.filter(({ exclude }) => exclude !== undefined)
   const omitted = folders.filter((folder) => !wanted.includes(folder)).flatMap(titlesOf)
   const uncovered = selection.withFolders ? undefined : uncoveredText(wanted)
+  const claims = lastingSubjects(parts.store).map(({ claim }) => claim)
+  const { scheduled = selection } = order
+  const dropped = [...claims, ...folders.map(({ path }) => path)].filter(
+    (source) => isSelected(source, scheduled) && !isSelected(source, selection),
+  )
+  const leftOut = new Set([...dropped, ...(selection.withFolders ? [] : wanted.map(({ path }) => path))]).size
   const saved = await saveVolumes(parts, place, order, selection.withFolders ? wanted : [])
   const { withEarlierCopies } = await import('./earlier.ts')
   const volumes = await withEarlierCopies({ place, cluster, passphrase: sealed.passphrase }, parts.store, saved)
-  return { ...(await saveObjects(parts, place, { ...sealed, volumes, omitted }, order.check)), uncovered }
+  return { ...(await saveObjects(parts, place, { ...sealed, volumes, omitted, leftOut }, order.check)), uncovered }
 }

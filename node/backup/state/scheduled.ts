@@ -5,7 +5,7 @@ import { timestamp } from '../../base/clock.ts'
 import type { BackupStatus } from '../../base/control.ts'
 import { hasAttempt, type Schedule, type ScheduleRecord, scheduleIn, scheduleSecret } from '../schedule.ts'
 import { trialIn } from '../../copies/api.ts'
-import { objectIn } from '../../objects/access.ts'
+import { numberIn, objectIn, objectsIn, stringIn, stringsIn } from '../../objects/access.ts'
 import { decodeObject } from '../../objects/encoding.ts'
 import type { Lease } from '../../objects/generated/coordination-v1.ts'
 import type { JsonObject } from '../../objects/json.ts'
@@ -60,6 +60,11 @@ export function readScheduleRecord(store: Pick<StateReader, 'get'>): ScheduleRec
     typeof record[name] === 'string' ? ({ [name]: record[name] } as { readonly [name in Name]: string }) : {}
   const number = <Name extends string>(name: Name): { readonly [name in Name]?: number } =>
     typeof record[name] === 'number' ? ({ [name]: record[name] } as { readonly [name in Name]: number }) : {}
+  const held = objectsIn(record, 'held').map((one) => ({
+    name: stringIn(one, 'name'),
+    data: stringsIn(one, 'data'),
+    sinceMs: numberIn(one, 'sinceMs') ?? 0,
+  }))
   return {
     to: '',
     every: '',
@@ -75,18 +80,21 @@ export function readScheduleRecord(store: Pick<StateReader, 'get'>): ScheduleRec
     ...text('unthinned'),
     ...number('failedMs'),
     ...text('reason'),
+    ...text('stalled'),
+    ...number('stalledMs'),
+    ...(held.length === 0 ? {} : { held }),
     isReadable: typeof record['isReadable'] === 'boolean' ? record['isReadable'] : undefined,
     trial: trialIn(objectIn(record, 'trial')),
   }
 }
 
 /**
- * The same for people. A backup that lacks volumes counts as failed, too, so that whoever watches for failures hears of
- * it.
+ * The same for people. A backup that lacks volumes or has stalled counts as failed, too, so that whoever watches for
+ * failures hears of it.
  */
 export function backupStatus(store: Pick<StateReader, 'get'>): BackupStatus | undefined {
   const record = readScheduleRecord(store)
-  if (record === undefined || !hasAttempt(record)) return undefined
+  if (record === undefined || (!hasAttempt(record) && record.stalled === undefined)) return undefined
   const {
     to,
     every,
@@ -98,9 +106,9 @@ export function backupStatus(store: Pick<StateReader, 'get'>): BackupStatus | un
     unthinned,
     trial,
     isReadable,
-    reason = lacking,
+    reason = record.stalled ?? lacking,
   } = record
-  const failedMs = record.failedMs ?? (lacking === undefined ? undefined : savedMs)
+  const failedMs = record.failedMs ?? record.stalledMs ?? (lacking === undefined ? undefined : savedMs)
   return {
     to,
     every,

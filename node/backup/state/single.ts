@@ -7,8 +7,9 @@ import { placeFailed } from '../errors.ts'
 import { imageLacksOf } from '../file/images.ts'
 import type { SurveyParts } from './contents.ts'
 import { openPlace } from '../places/place.ts'
+import { Watchdog } from '../places/watchdog.ts'
 import { lacksOf, scheduleAsker } from '../volumes/saving.ts'
-import type { Selection } from '../volumes/selection.ts'
+import { besidePolicy, type SelectionFields, selectionIn } from '../volumes/selection.ts'
 import { shortPatienceMs, singleTimeoutMs } from './limits.ts'
 import { folderSubjectsIn, subjectsIn, volumesNamed } from './objects.ts'
 import { type PlaceFields, placeSecretFor, saveSecret } from './place-secrets.ts'
@@ -22,7 +23,7 @@ export async function saveSingle(
   parts: TakingParts & SavingParts & SurveyParts & { readonly name: string },
   fields: PlaceFields,
   sealed: Sealed,
-  selection?: Selection,
+  given?: SelectionFields,
 ): Promise<SavedReport> {
   const { store, client, peer } = parts
   checkVolumesLevel(store)
@@ -36,9 +37,14 @@ export async function saveSingle(
     ),
   )
   const isScheduled = scheduled !== undefined && placeSecretFor(scheduled, parts.name).id === secret.id
+  const policy = isScheduled && scheduled['volumes'] === 'true' ? selectionIn(scheduled) : undefined
+  const selection = policy === undefined ? selectionIn(given) : besidePolicy(given, policy)
   if (!isScheduled) await saveSecret(client, secret.name, secret.fields)
   const by = `${scheduleAsker}-${secret.id}`
   const to = isScheduled ? bucketHolder : placeHolder(secret.name)
+  const order = { by, to, patienceMs: shortPatienceMs, timeoutMs: singleTimeoutMs, selection, scheduled: policy }
+  const watchdog = new Watchdog(parts.clock, place)
+  const saving = watchdog.run((watched, check) => saveWithVolumes(parts, watched, sealed, { ...order, check }))
   const {
     name,
     sizeBytes,
@@ -46,13 +52,7 @@ export async function saveSingle(
     images,
     volumes = [],
     uncovered,
-  } = await saveWithVolumes(parts, place, sealed, {
-    by,
-    to,
-    patienceMs: shortPatienceMs,
-    timeoutMs: singleTimeoutMs,
-    selection,
-  }).catch(async (error: unknown) => {
+  } = await saving.catch(async (error: unknown) => {
     // The place may be gone, like the folder of a command that was interrupted.
     if (placeFailed.is(error)) await withdrawUnanswered(client, volumesNamed(store), by)
     throw error

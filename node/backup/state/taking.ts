@@ -3,7 +3,7 @@
 // so they can be written at leisure.
 import { lowMemoryKeysLevel } from '../../../protocol/base/levels.ts'
 import type { ClusterImages, OpenImages } from '../../images/model/contents.ts'
-import type { BackupImages } from '../file/images.ts'
+import { type BackupImages, imageLacksOf } from '../file/images.ts'
 import { NamedImages } from '../images/named.ts'
 import { checkPassphrase, lowMemoryCost } from '../file/sealing.ts'
 import type { BackupEntry, BackupHead, BackupKeys, BackupVolume } from '../file/types.ts'
@@ -39,6 +39,8 @@ export interface Sealed {
   /** What was saved of the volumes for this backup. */
   readonly volumes?: readonly BackupVolume[] | undefined
   readonly omitted?: readonly string[] | undefined
+  /** How many volumes and host folders are not in `volumes`, although the owner has not given them up. */
+  readonly leftOut?: number | undefined
   /** Saves the images that the backup's objects name. Without it they are only listed. */
   readonly saveImages?: ((images: ClusterImages, named: NamedImages) => Promise<BackupImages>) | undefined
 }
@@ -84,7 +86,12 @@ export async function takeBackup(parts: TakingParts, sealed?: Sealed): Promise<T
   const cost = mayUseLessMemory ? lowMemoryCost : undefined
   const sealing = sealed === undefined ? undefined : { ...sealed, keys, cost }
   const images = parts.images === undefined ? undefined : await imagesOf(await parts.images(), rows, pace, sealed)
-  const head = images === undefined ? about : { ...about, images: countsOf(images.list) }
+  const leftOut = sealed?.volumes === undefined ? 0 : (sealed.leftOut ?? 0) + imageLacksOf(images).length
+  const head = {
+    ...about,
+    ...(images === undefined ? {} : { images: countsOf(images.list) }),
+    ...(leftOut === 0 ? {} : { leftOut }),
+  }
   return { head, images, content: writeBackup(head, entriesOf(rows, open), sealing, () => pace.rest(), images) }
 }
 

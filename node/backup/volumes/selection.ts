@@ -56,6 +56,25 @@ export function exclusionsIn(source: string, exclude: readonly string[]): readon
   return excluding(paths)(segmentsOf(source).join('/')) ? undefined : [...patternsWithin(paths, source), ...names]
 }
 
+/** Whether a backup with volumes has some of this claim or host path. */
+export const isSelected = (source: string, { withFolders, exclude }: Selection): boolean =>
+  (withFolders || !source.startsWith('/')) && exclusionsIn(source, exclude) !== undefined
+
+/**
+ * The selection of a single backup to the place of a policy. A restore takes the newest backup, so one that says
+ * nothing about host folders treats them as the policy does.
+ */
+export function besidePolicy(fields: SelectionFields = {}, scheduled: Selection): Selection {
+  const given = selectionIn(fields)
+  if (fields['host-folders'] !== undefined) return given
+  const ofFolders = scheduled.exclude.filter((pattern) => pattern.startsWith('/'))
+  return {
+    withFolders: scheduled.withFolders,
+    exclude: [...given.exclude, ...ofFolders],
+    acceptsLive: given.acceptsLive || (scheduled.withFolders && scheduled.acceptsLive),
+  }
+}
+
 /** Patterns for the folders within this one. Each has its own copy, since it may be a link to another disk. */
 export function nestedIn(folder: HostFolder, all: readonly HostFolder[]): readonly string[] {
   return all

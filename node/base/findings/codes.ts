@@ -164,6 +164,7 @@ export const findingCodes = {
     'copy-traffic': 'The copies of the volume send a large amount of data each day.',
     'copies-too-few': 'The volume has fewer copies than requested.',
     'backup-failed': 'The last scheduled backup failed.',
+    'backup-stalled': 'A step of the running backup makes no progress.',
     'backup-overdue': 'The newest scheduled backup is too old.',
     'backup-incomplete': 'The newest backup lacks volumes or images.',
     'backup-lacks-folders': 'The backup schedule neither includes nor excludes some host folders.',

@@ -5,48 +5,30 @@ import { Readable } from 'node:stream'
 import { readBackupHead } from '../../backup/file/reader.ts'
 import type { BackupHead } from '../../backup/file/types.ts'
 import { backupName } from '../../backup/places/names.ts'
-import { isBucket } from '../../backup/places/place.ts'
-import { compatibleEvery, keepIn } from '../../backup/schedule.ts'
 import { messageOf, ShoalError } from '../../base/errors.ts'
 import { controlRoutes } from '../../control/routes.ts'
-import { placeFields, saveAt, saveToStdout } from '../backup-places.ts'
-import { badArgument, notReady, requestRefused } from '../errors.ts'
-import { askPassphrase, passphraseFlag, passphraseInFile } from '../passphrase.ts'
-import { poll } from '../polling.ts'
-import { scheduleNeedsPeers } from '../remote/errors.ts'
+import { saveAt, saveToStdout } from '../backup-places.ts'
+import { badArgument, requestRefused } from '../errors.ts'
+import { askPassphrase, passphraseInFile } from '../passphrase.ts'
 import { targetFlags } from '../remote/flags.ts'
 import { sizeText } from '../sizes.ts'
-import { askDaemon, isRemote } from '../target.ts'
-import { type CliContext, defineVerb, type Flags, givenFlags } from '../verb.ts'
-import { trialStartFields, trialStartFlag } from './backups/project.ts'
-import { selectData, selectionFlags } from './backups/selecting.ts'
+import { askDaemon } from '../target.ts'
+import { defineVerb, type Flags, givenFlags } from '../verb.ts'
+import { policyFlags, refuseDataFlags, scheduleOnlyFlags, setPolicy, settingFlags } from './backups/policy.ts'
+import { backUpNow } from './backups/running.ts'
+import { selectData } from './backups/selecting.ts'
 import { backUpWithVolumes, checkHoldsVolumes, imagesText } from './backups/with-volumes.ts'
 
 const backupFlags = [
-  ['--every <time>', 'schedule backups at this interval, such as 30m, 6h or 1d; `never` stops the schedule'],
-  ['--keep <n>', 'the number of backups that the schedule keeps (default: 30)'],
-  ['--on-peers', 'with --every from outside the cluster: confirm that the folder is mounted on every full peer'],
-  ['--seal', 'encrypt the backup with a passphrase, so that another cluster can restore its Secrets'],
-  [
-    '--volumes',
-    'include local-path volumes and built or loaded images; implies --seal, and needs a quorum and a folder or bucket',
-  ],
-  ...selectionFlags,
-  trialStartFlag,
+  ['--now', 'run the stored policy now, and wait for its backup'],
+  ...policyFlags,
   ['--keys', "include the cluster's signing and encryption keys; implies --seal"],
-  passphraseFlag,
   ...targetFlags,
 ] as const
 type BackupFlags = Flags<typeof backupFlags>
 
 /** Without a byte; a pipe may be read slowly. */
 const silenceMs = 600_000
-/**
- * The first backup of a schedule is made at once; a large one to a slow place takes long, and goes on without the
- * command.
- */
-const firstTimeoutMs = 300_000
-const pollMs = 500
 
 /** The passphrase if the file is to be sealed. */
 async function sealingOf(flags: BackupFlags): Promise<string | undefined> {
@@ -114,101 +96,55 @@ export function describeSaved(
   ]
 }
 
-/** Sets the schedule, and waits for its first backup. */
-async function schedule(context: CliContext, flags: BackupFlags, target: string, interval: string): Promise<number> {
-  if (interval === 'never') {
-    await askDaemon(context, flags, controlRoutes.unscheduleBackups.request())
-    context.out('Scheduled backups are stopped. Existing backups are kept.')
-    return 0
-  }
-  const every = compatibleEvery(interval)
-  const keep = keepIn(flags.keep)
-  if (flags.keys === true)
-    throw badArgument.make({
-      argument: '--keys',
-      expected: "a backup without --every: scheduled backups cannot include the cluster's keys",
-    })
-  const place = await placeFields(context, target)
-  const { to } = place
-  if (isRemote(context, flags) && !isBucket(to) && flags.onPeers !== true) throw scheduleNeedsPeers.make({ folder: to })
-  const withVolumes = flags.volumes === true
-  const selection = withVolumes ? await selectData(context, flags) : undefined
-  const passphrase = await sealingOf(flags)
-  const fields = {
-    ...place,
-    every,
-    keep,
-    ...(passphrase === undefined ? {} : { passphrase }),
-    ...(withVolumes ? { volumes: true } : {}),
-    ...selection,
-    ...(await trialStartFields(context, flags)),
-  }
-  await askDaemon(context, flags, controlRoutes.scheduleBackups.request({ body: { fields } }))
-  context.out(
-    `The nodes save ${withVolumes ? 'objects and volumes' : 'all objects'} to ${to} every ${every}, and keep the last ${keep}. The first one is made now.`,
-  )
-  if (place['AWS_SESSION_TOKEN'] !== undefined)
-    context.err(
-      'These credentials are temporary, and backups will fail when they expire. Set the schedule again with permanent ones.',
-    )
-  const first = await poll(
-    async () => {
-      const { backup } = await askDaemon(context, flags, controlRoutes.status.request())
-      return backup?.to === to && backup.every === every ? backup : undefined
-    },
-    { everyMs: pollMs, timeoutMs: firstTimeoutMs },
-  )
-  if (first === undefined)
-    throw notReady.make({
-      what: 'the first backup did not finish',
-      seconds: firstTimeoutMs / 1000,
-      hint: 'it continues in the background; `shoal status` shows the result',
-    })
-  if (first.failed !== undefined)
-    throw requestRefused.make({
-      message: `the first backup failed: ${first.reason}. It will be retried; see \`shoal status\``,
-    })
-  if (withVolumes && first.volumes === undefined)
-    throw requestRefused.make({
-      message: 'the first backup has no volumes: a node runs an older Shoal. Run `shoal upgrade`',
-    })
-  const data =
-    first.volumes === undefined
-      ? ''
-      : `, with the data of ${first.volumes} ${first.volumes === 1 ? 'volume' : 'volumes'}`
-  context.out(`${first.name} is there (${sizeText(first.sizeBytes ?? 0)})${data}`)
-  if (!withVolumes) context.err('These backups lack volumes, and built or loaded images. --volumes includes them.')
-  if (first.uncovered !== undefined) context.err(`These backups lack ${first.uncovered}`)
-  if (first.unthinned !== undefined) context.err(`Older backups stay: ${first.unthinned}`)
-  if (passphrase === undefined)
-    context.out('Only this cluster can decrypt its Secrets. To survive the loss of all nodes, add --seal')
-  return 0
+/** Throws SHOAL_BAD_ARGUMENT for whatever `--now` would ignore. */
+function checkAlone(target: string | undefined, flags: BackupFlags): void {
+  const [other = target] = givenFlags(flags, [...settingFlags, 'every', 'keys', 'dryRun'])
+  if (other === undefined) return
+  const expected = 'only --now, which takes all settings from `shoal backups policy`'
+  throw badArgument.make({ argument: `--now ${other}`, expected })
 }
 
 export const backupVerb = defineVerb({
   usage: 'backup [target]',
   summary: 'back up the cluster to a file, folder or bucket, or to standard output (-)',
-  details: 'Without --volumes, a single backup needs no quorum.',
-  changes: (flags) => flags.every !== undefined || flags.volumes === true,
+  details:
+    'Without --volumes, a single backup needs no quorum. --every stores a policy, and keeps the settings whose flags ' +
+    'are left out.',
+  changes: (flags) => flags.every !== undefined || flags.volumes === true || flags.now === true,
   flags: backupFlags,
   examples: [
     'shoal backup',
     'shoal backup --seal home.backup',
     'shoal backup s3://backups/home --every 6h --keep 28 --volumes',
+    'shoal backup --now',
     'shoal backup /mnt/usb --volumes --host-folders --exclude /srv/films',
     'shoal backup - | ssh nas "cat > home.backup"',
   ],
-  run: async (context, [target = '.'], flags) => {
-    const [selecting] = givenFlags(flags, ['hostFolders', 'exclude', 'allowLive', 'trialStart', 'dryRun'])
-    if (selecting !== undefined && flags.volumes !== true)
-      throw badArgument.make({ argument: selecting, expected: '--volumes as well' })
+  run: async (context, [given], flags) => {
+    if (flags.now === true) {
+      checkAlone(given, flags)
+      await backUpNow(context, flags)
+      return 0
+    }
+    if (flags.every !== undefined && flags.every !== 'never' && flags.keys === true)
+      throw badArgument.make({
+        argument: '--keys',
+        expected: "a backup without --every: scheduled backups cannot include the cluster's keys",
+      })
+    if (flags.every !== undefined) return setPolicy(context, flags, given)
+    if (flags.volumes !== true) refuseDataFlags(flags)
     if (flags.dryRun === true) {
       await selectData(context, flags)
       return 0
     }
-    if (flags.every !== undefined) return schedule(context, flags, target, flags.every)
-    const [scheduling] = givenFlags(flags, ['onPeers', 'trialStart'])
-    if (scheduling !== undefined) throw badArgument.make({ argument: scheduling, expected: '--every as well' })
+    const target = given ?? '.'
+    // Without --every, a flag that takes something out of the policy would only write a file.
+    const removing = givenFlags(flags, settingFlags).filter((name) => name.startsWith('--no-'))
+    const refused = flags.volumes === true ? removing.filter((name) => name !== '--no-host-folders') : removing
+    const [scheduling] = [...givenFlags(flags, scheduleOnlyFlags), ...refused]
+    if (scheduling !== undefined)
+      throw badArgument.make({ argument: scheduling, expected: '--every as well, or `shoal backups policy`' })
+    if (flags.keep !== undefined) context.err('--keep has no effect on a single backup. See `shoal backups policy`.')
     if (target === '-' && process.stdout.isTTY)
       throw badArgument.make({ argument: '-', expected: 'output to a pipe or a file, not a terminal' })
     if (flags.volumes === true) {

@@ -21,6 +21,7 @@ import { keysRotateVerb } from './keys.ts'
 import { logsVerb } from './logs.ts'
 import { overlayVerb } from './overlay.ts'
 import { recoverVerb } from './recover.ts'
+import { policyVerb } from './backups/policy.ts'
 import { promoteVerb } from './backups/takeover.ts'
 import { restoreVerb } from './restore.ts'
 import { daemonVerb } from './run-daemon.ts'
@@ -76,12 +77,13 @@ export const verbGroups: readonly VerbGroup[] = [
   {
     title: 'Data',
     parents: {
-      backups: 'list backups and extract files from them, without a cluster',
+      backups: 'show and change the backup policy, list backups and extract files from them',
       volume: 'list, move, back up and recover volumes',
       image: 'load images without a registry',
     },
     verbs: [
       backupVerb,
+      policyVerb,
       ...backupsVerbs,
       restoreVerb,
       promoteVerb,

@@ -18,6 +18,7 @@ import { clusterTooOld } from '../team/errors.ts'
 import { type CliContext, defineVerb, type Flags, givenFlags } from '../verb.ts'
 import { backupAt } from './backups/choosing.ts'
 import { awaitData } from './backups/filling.ts'
+import { acceptsBackup } from './backups/incomplete.ts'
 import { migrationNote } from './backups/notes.ts'
 import { checkProjectFlags, projectFlags, untilAnswered } from './backups/project.ts'
 import { askWithPlace, type SharedPlace, withSharedPlace } from './backups/sharing.ts'
@@ -217,6 +218,7 @@ export const restoreVerb = defineVerb({
         'It would invalidate your kubeconfig. Without --keys, you can restore everything else from here',
       )
     const source = given === '-' ? undefined : await backupAt(context, given, flags.at)
+    if (source !== undefined && !(await acceptsBackup(context, flags, source))) return declined(context)
     const passphrase = await passphraseOf(flags, source)
     if (source === undefined) return restore(context, flags, { passphrase })
     const cluster = async (): Promise<string> => (await headOf(source)).cluster

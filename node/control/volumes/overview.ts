@@ -40,8 +40,16 @@ export async function readVolumes({ store, access, clock }: OverviewParts): Prom
   return status.used.length + status.setAside.length + status.deleted.length === 0 ? undefined : status
 }
 
-/** The report of `shoal doctor` with the volumes, and with what is wrong with their copies. */
-export async function withVolumes(report: DoctorReport, parts: OverviewParts): Promise<DoctorReport> {
+async function withBackups(report: DoctorReport, { store, clock }: OverviewParts): Promise<DoctorReport> {
+  const lease = storedReportLease(store)
+  if (lease === undefined) return report
+  const { backupFindings } = await import('../../why/volumes/backups.ts')
+  return { ...report, findings: [...report.findings, ...backupFindings(lease, clock.wallMs())] }
+}
+
+/** The report of `shoal doctor` with the volumes, and with what is wrong with their copies and backups. */
+export async function withVolumes(given: DoctorReport, parts: OverviewParts): Promise<DoctorReport> {
+  const report = await withBackups(given, parts)
   const volumes = await readVolumes(parts)
   if (volumes === undefined) return report
   const { copyFindings } = await import('../../why/volumes/overview.ts')

@@ -33,7 +33,7 @@ function backupRemedy(data: readonly DataBackup[], { projects, hasSchedule }: Ad
   const hasFolders = projects.some((project) => project.data.some(({ kind }) => kind === 'folder'))
   const flags = hasFolders ? '--volumes --host-folders' : '--volumes'
   return hasSchedule
-    ? `Repeat the command that scheduled your backups with \`${flags}\`.`
+    ? `To add it to your backups: \`shoal backups policy ${flags}\``
     : `To back it up daily: \`shoal backup s3://BUCKET/FOLDER --every 1d ${flags}\``
 }
 

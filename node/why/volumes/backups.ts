@@ -1,7 +1,7 @@
 // Explains scheduled backups that failed, are overdue, or could not be restored on trial. Pure.
 import { type BackupReport, isOverdue, reportLabel, reportLease, reportOf } from '../../backup/model/report.ts'
 import type { FindingCode } from '../../base/findings/codes.ts'
-import { about, broken, warning } from '../../base/findings/finding.ts'
+import { about, broken, reported, type ReportedFinding, warning } from '../../base/findings/finding.ts'
 import { outputMarks } from '../../base/findings/output-marks.ts'
 import { ageWords, confirmedFailure, keptUntil, rollbackAccepted } from '../../copies/api.ts'
 import type { Answer, Cause } from '../answer.ts'
@@ -10,7 +10,7 @@ import type { World } from '../world.ts'
 
 const leases: Kind = { kind: 'Lease', root: '/apis/coordination.k8s.io/v1', resource: 'leases' }
 
-const scheduleCommand = '`shoal backup LOCATION --every INTERVAL`'
+const moveCommand = '`shoal backups policy --to LOCATION`'
 
 /** A reason without credentials or restic's output, since notifications send the cause. `figures` has all of it. */
 export const sendable = (reason: string): string =>
@@ -22,7 +22,7 @@ function withReason(code: FindingCode, what: string, reason: string, remedy: str
 }
 
 function savingCause(report: BackupReport, nowMs: number): Cause | undefined {
-  const { every, savedAt, failure, lacking } = report
+  const { every, savedAt, failure, stalled, lacking } = report
   const newest = savedAt === undefined ? 'there is none yet' : `the newest is ${ageWords(savedAt, nowMs)} old`
   if (failure !== undefined)
     return withReason(
@@ -30,7 +30,15 @@ function savingCause(report: BackupReport, nowMs: number): Cause | undefined {
       `The scheduled backup failed (${newest})`,
       failure,
       'Check that the location is reachable from every node and has space; Shoal retries within ten minutes. ' +
-        `To change the location or credentials, run ${scheduleCommand} again.`,
+        `To change the location or credentials, run ${moveCommand}.`,
+    )
+  if (stalled !== undefined)
+    return withReason(
+      'backup-stalled',
+      `The scheduled backup has stalled (${newest})`,
+      stalled,
+      'Check that the location responds; Shoal gives up after ten minutes, and then tries again. ' +
+        `To change the location, run ${moveCommand}.`,
     )
   if (isOverdue(report, nowMs))
     return broken(
@@ -39,13 +47,13 @@ function savingCause(report: BackupReport, nowMs: number): Cause | undefined {
       'Check with `shoal status` that the cluster has a quorum, and that the backup location responds.',
     )
   if (lacking === undefined) return undefined
-  const remedy = `\`shoal status\` names them, with the cause. Fix that, then wait for the next backup or run ${scheduleCommand} again.`
+  const remedy = '`shoal status` names them, with the cause. Fix that, then run `shoal backup --now`.'
   return { ...broken('backup-incomplete', 'The newest backup lacks volumes or images', remedy), figures: [lacking] }
 }
 
 function foldersCause({ uncovered }: BackupReport): Cause | undefined {
   if (uncovered === undefined) return undefined
-  const remedy = `Run ${scheduleCommand} again with --volumes --host-folders, or with --exclude for each folder.`
+  const remedy = 'Run `shoal backups policy` with --host-folders, or with --exclude for each folder.'
   const cause = warning('backup-lacks-folders', 'Scheduled backups lack the host folders of projects', remedy)
   return about('host folders', { ...cause, figures: [uncovered] })
 }
@@ -58,7 +66,7 @@ function trialCause({ trial }: BackupReport): Cause | undefined {
     'The trial restore of a backup failed',
     failure.reason,
     'Check the backup location; Shoal repeats the trial. Backups share the data of volumes and images, so if that is ' +
-      `damaged, run ${scheduleCommand} with a new folder or prefix. If a project did not start, ` +
+      `damaged, run ${moveCommand} with a new folder or prefix. If a project did not start, ` +
       'try it with `shoal restore LOCATION --namespace PROJECT --as NAME`.',
   )
   return about('trial restore', cause)
@@ -77,6 +85,13 @@ function rollbackCause({ rollbacks = [] }: BackupReport): Cause | undefined {
     `\`shoal restore\` that file. Then run \`kubectl -n ${namespace} annotate --overwrite lease ${name} ` +
     `${rollbackAccepted}=${noticedAt}\`.`
   return about('rollback', warning('backup-set-back', cause, remedy))
+}
+
+/** What `shoal doctor` says of a backup that has failed, has stalled, is overdue or is incomplete. */
+export function backupFindings(lease: Parameters<typeof reportOf>[0], nowMs: number): readonly ReportedFinding[] {
+  const report = reportOf(lease)
+  const cause = report === undefined ? undefined : savingCause(report, nowMs)
+  return cause === undefined ? [] : [reported([{ kind: 'Backup', ...reportLease }], cause)]
 }
 
 /** The answer about the backup schedule, if there is one, the survey includes it, and the user may read its report. */

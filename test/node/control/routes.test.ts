@@ -21,6 +21,10 @@ const callWith = (query: string, body?: unknown): ControlCall => ({
   stream: Readable.from([]),
 })
 
+/** The order of the fields in a body means nothing. */
+const parsed = (request: string): readonly unknown[] =>
+  request.split(/ (\{.*)/).map((part) => (part.startsWith('{') ? JSON.parse(part) : part))
+
 describe('control / routes', () => {
   it('has every route of 0.2.0 once, for the same callers', () => {
     for (const [name, callers] of Object.entries(released.routes)) {
@@ -36,8 +40,10 @@ describe('control / routes', () => {
   for (const [line, requests] of Object.entries(released.requests)) {
     it(`shoal ${line} - sends what 0.2.0 sent`, async () => {
       // A move has gained one field, which 0.2.0 ignores.
-      const sent = (await recordRequests(line)).map((request) => request.replace('"check":["shop/db"],', ''))
-      deepEqual(sent, requests)
+      const all = (await recordRequests(line)).map((request) => request.replace('"check":["shop/db"],', ''))
+      // The schedule is read before it is set, and 0.2.0 answers that it has no such route.
+      const sent = all.filter((request) => request !== controlRoutes.backupPolicy.name)
+      deepEqual(sent.map(parsed), requests.map(parsed))
     })
   }
 

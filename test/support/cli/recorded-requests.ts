@@ -9,6 +9,7 @@ import { TestCommand } from './command.ts'
 const answers: { readonly [line: string]: unknown } = {
   'GET /state': {},
   'GET /status': { peers: [] },
+  'GET /backup/policy': {},
   'GET /tokens': [],
   'GET /keys/rotation': { tokenSecrets: [] },
   'GET /volumes': { volumes: [] },

@@ -57,9 +57,9 @@ export async function untilAnswered(context: CliContext, ask: () => Promise<Rest
 /** The schedule's field for `--trial-start`. Throws SHOAL_BAD_ARGUMENT, and if a node would ignore the field. */
 export async function trialStartFields(
   context: CliContext,
-  flags: TargetFlags & { readonly trialStart?: string | undefined },
+  flags: TargetFlags & { readonly trialStart?: string | false | undefined },
 ): Promise<Record<string, string>> {
-  if (flags.trialStart === undefined) return {}
+  if (typeof flags.trialStart !== 'string') return {}
   const projects = projectsIn(flags.trialStart)
   if (projects.length === 0 || !projects.every(isName))
     throw badArgument.make({ argument: `--trial-start ${flags.trialStart}`, expected: 'projects, such as shop,blog' })

@@ -22,12 +22,15 @@ import type { CliContext, Flags } from '../../verb.ts'
 /** The flags that go with `--volumes`. */
 export const selectionFlags = [
   ['--host-folders', 'with --volumes: include the host folders that projects write to'],
+  ['--no-host-folders', 'leave out the host folders that the policy includes'],
   [
     '--exclude <pattern>',
     'with --volumes: leave out NAMESPACE/CLAIM[/PATH], /HOST/PATH, or a name such as *.tmp; repeatable',
     'repeatable',
   ],
+  ['--no-exclude', 'remove the exclusions of the policy; --exclude replaces them'],
   ['--allow-live', 'with --volumes: read files while they change if no consistent copy is possible'],
+  ['--no-allow-live', 'accept only consistent copies again'],
   ['--dry-run', 'with --volumes: list the volumes and host folders with their sizes, and save nothing'],
 ] as const
 type SelectionFlags = Flags<typeof selectionFlags> & TargetFlags
@@ -77,16 +80,36 @@ async function ask(sources: readonly BackupSource[], given: Selection): Promise<
   throw badArgument.make({ argument: 'backup', expected: 'an answer, --host-folders or --exclude' })
 }
 
-/** What the flags and the user choose, as fields for the daemon; undefined for the defaults. Throws SHOAL_BAD_EXCLUSION. */
-export async function selectData(context: CliContext, flags: SelectionFlags): Promise<SelectionFields | undefined> {
-  const { hostFolders: withFolders = false, exclude = [], allowLive: acceptsLive = false, dryRun = false } = flags
-  const fields = selectionFields({ withFolders, exclude, acceptsLive })
-  const given = selectionIn(fields)
+/** The volumes and host folders of the cluster. */
+export function sourcesOf(
+  context: CliContext,
+  flags: TargetFlags,
+  selection: Selection,
+): Promise<readonly BackupSource[]> {
+  const body = { selection: selectionFields(selection) }
+  return askDaemon(context, flags, controlRoutes.backupSources.request({ body, timeoutMs: sourcesTimeoutMs }))
+}
+
+/** Host folders that were refused must not be taken from the policy of the same place. */
+const decided = (selection: Selection): SelectionFields => ({ 'host-folders': 'false', ...selectionFields(selection) })
+
+/**
+ * What the flags and the user choose, as fields for the daemon; undefined for the defaults. `stored` stands in for
+ * flags that are left out. Throws SHOAL_BAD_EXCLUSION.
+ */
+export async function selectData(
+  context: CliContext,
+  flags: SelectionFlags,
+  stored = selectionIn(),
+): Promise<SelectionFields | undefined> {
+  const { hostFolders: withFolders = stored.withFolders, allowLive: acceptsLive = stored.acceptsLive } = flags
+  const { exclude = stored.exclude, dryRun = false } = flags
+  const given = selectionIn(selectionFields({ withFolders, exclude: exclude === false ? [] : exclude, acceptsLive }))
+  const fields = flags.hostFolders === undefined ? selectionFields(given) : decided(given)
   const isInteractive = context.isWatched === true && process.stdin.isTTY
   const needsSources = dryRun || !isDefaultSelection(given)
-  if (!needsSources && !isInteractive) return undefined
-  const request = controlRoutes.backupSources.request({ body: { selection: fields }, timeoutMs: sourcesTimeoutMs })
-  const sources = await askDaemon(context, flags, request).catch((error: unknown) => {
+  if (!needsSources && !isInteractive) return flags.hostFolders === undefined ? undefined : fields
+  const sources = await sourcesOf(context, flags, given).catch((error: unknown) => {
     if (!requestRefused.is(error) || error.details.code !== unknownRouteCode) throw error
     if (!needsSources) return []
     throw requestRefused.make({ message: 'this cluster runs an older Shoal without these flags. Run `shoal upgrade`' })
@@ -97,5 +120,6 @@ export async function selectData(context: CliContext, flags: SelectionFlags): Pr
   if (dryRun || (isInteractive && sources.length > 0))
     for (const line of sourcesTable(sources, given)) context.out(line)
   const hasFolders = sources.some((one) => isFolder(one) && exclusionsIn(one.name, given.exclude) !== undefined)
-  return isInteractive && hasFolders && !withFolders && !dryRun ? selectionFields(await ask(sources, given)) : fields
+  const isOpen = hasFolders && !withFolders && flags.hostFolders === undefined
+  return isInteractive && isOpen && !dryRun ? decided(await ask(sources, given)) : fields
 }
