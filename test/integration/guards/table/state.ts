@@ -147,6 +147,20 @@ export const stateGuards: readonly Guard<NodeBench>[] = [
     arrange: (node) => node.changes(schedule),
   },
   {
+    command: 'backups policy',
+    args: '--keep 2',
+    role,
+    unless: ['--dry-run'],
+    waits: true,
+    effect: 'changes which backups the nodes write and delete',
+    arrange: async (node) => {
+      const secret = { metadata: { namespace: 'kube-system', name: 'shoal-backup' } }
+      await node.users.shoal('backup', '--every', 'never')
+      await node.client.resource(secrets).create({ ...secret, stringData: { to: '/nas', every: '1d' } })
+      return node.changes(schedule)
+    },
+  },
+  {
     command: 'backup',
     args: '--every never',
     role,
