@@ -313,7 +313,8 @@ class Daemon {
     const role = this.#role()
     const disk = { clock, logger: logger.child('store'), store, peer, reserve: new Reserve(this.#directory.log) }
     if (role !== 'guest') await this.#run(new DiskWatch(disk, this.#options.dataDirectory, this.#lack))
-    const checking = { clock, metrics, logger: logger.child('daemon'), health: peer.health, peers: () => peer.peers() }
+    const views = { health: peer.health, peers: () => peer.peers(), paths: () => location.ownPaths() }
+    const checking = { clock, metrics, logger: logger.child('daemon'), ...views }
     const checks = nodeChecks(checking, this.#options.dataDirectory, role !== 'guest')
     watchPeerThread(checks, required(beats, 'the peer thread'))
     await this.#run(checks.monitor)

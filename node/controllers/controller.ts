@@ -25,6 +25,8 @@ export interface ControllerDeps {
   readonly health?: HealthView | undefined
   /** Whether the machine at the address answers that nobody listens on the port: it runs, and only a program of it does not. */
   readonly refuses: (address: string, port: number) => Promise<boolean>
+  /** When the tunnel last heard the daemon of this node, by the boot-time clock. */
+  readonly heardMs: (node: string) => number | undefined
   /** The kinds that the API serves now. */
   readonly catalog: ResourceCatalog
   /** PEM of the cluster's CA. */

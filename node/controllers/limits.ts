@@ -120,3 +120,11 @@ export const timeMovedMs = 30_000
 export const unhealthyPatienceMs = 5_000
 /** How often the Pods of an excluded node are looked at. */
 export const unhealthyLookMs = 2_000
+
+/**
+ * A dead member that the tunnel has heard so shortly before its death, or since, still runs. No member is declared
+ * dead after a shorter silence.
+ */
+export const heardBeforeDeathMs = 1_800
+/** It counts as gone once the tunnel has heard nothing for this long. The daemons probe each other every second. */
+export const heardLatelyMs = 5_000

@@ -47,6 +47,8 @@ export interface ControllersDeps {
   readonly health?: HealthView | undefined
   /** As in ControllerDeps. */
   readonly refuses: ControllerDeps['refuses']
+  /** As in ControllerDeps. */
+  readonly heardMs: ControllerDeps['heardMs']
   /** PEM of the cluster's CA. */
   readonly rootCa: string
   /** As in `ControllerDeps`. */
@@ -120,6 +122,7 @@ class ControllersTerm implements Term {
       featureLevel: deps.featureLevel,
       defaultTolerationSeconds: deps.defaultTolerationSeconds,
       refuses: deps.refuses,
+      heardMs: deps.heardMs,
       get rootCa() { return deps.rootCa },
       get tokenKeyId() { return deps.tokenKeyId },
       catalog,

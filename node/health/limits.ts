@@ -48,11 +48,15 @@ export const packetLoss = {
   /** With fewer between two looks on the whole machine, no connection is looked at. */
   leastRetransmissions: 3,
   /** The pause after a look has found other causes. A public server always has clients on bad lines. */
-  restMs: 20_000,
+  restMs: 10_000,
   /** So many periods between looks are judged together. */
   periods: 4,
   /** A node that has got fewer segments in these periods, such as a dead one, does not count. */
   leastSegments: 20,
   /** Of the segments to each node. A poor wireless link loses a few percent. */
   leastShare: 0.15,
+  /** One node to which fewer are sent again shows that the fault is not at this end. */
+  cleanShare: 0.05,
+  /** A transfer does not explain the loss on a path that is this short: it is no home line. */
+  lanRoundTripMs: 5,
 } as const

@@ -8,12 +8,14 @@ import { unhealthFinding, unhealthOf } from '../objects/nodes/health.ts'
 import { endWithWords } from '../platform/last-words.ts'
 import { NoticeBoard } from '../platform/notice-board.ts'
 import { mainThreadWait } from '../platform/processor-wait.ts'
+import type { PathView } from '../tunnel/types.ts'
 import { descriptorsCheck } from './descriptors.ts'
 import { DiskCheck, diskProbes } from './disk.ts'
 import { type HealthCheck, HealthMonitor, type HealthMonitorDeps } from './monitor.ts'
 import { PacketLossCheck } from './packet-loss.ts'
 import { peerThreadCheck } from './peer-thread.ts'
 import { retransmissionCounters } from './retransmissions.ts'
+import { smallMtuCheck } from './small-mtu.ts'
 import { transferCheck } from './transfers.ts'
 
 /** A monitor, to which a machine that runs Pods adds more. */
@@ -26,13 +28,15 @@ export interface NodeChecks {
 export interface NodeChecksDeps extends Omit<HealthMonitorDeps, 'waitedMs'> {
   readonly logger: Logger
   readonly peers: () => readonly PeerRecord[]
+  /** This node's paths in the tunnel. */
+  readonly paths: () => readonly PathView[]
 }
 
 /** `hasLog`: the node keeps a Raft log in its data directory. */
 export function nodeChecks(deps: NodeChecksDeps, dataDirectory: string, hasLog: boolean): NodeChecks {
   const monitor = new HealthMonitor({ ...deps, waitedMs: mainThreadWait() })
   const disk = new DiskCheck(diskProbes(dataDirectory), deps.logger, hasLog)
-  monitor.add(descriptorsCheck(), disk.check)
+  monitor.add(descriptorsCheck(), disk.check, smallMtuCheck(deps.paths))
   // Only nodes with a log are judged by how soon they answer.
   if (hasLog) monitor.add(...networkChecks(deps))
   return { monitor, disk }

@@ -10,7 +10,7 @@ import type { RetransmissionCounters, Segments } from './retransmissions.ts'
 export interface PacketLossDeps {
   readonly counters: RetransmissionCounters
   readonly logger: Logger
-  /** A node that fills its line causes the loss itself. */
+  /** A node that fills a slow line causes the loss itself. */
   readonly isTransferring: () => boolean
 }
 
@@ -67,18 +67,23 @@ export class PacketLossCheck {
     const [totalBefore, before] = [this.#total, this.#connections]
     this.#total = await counters.total()
     const isQuiet = before === undefined && this.#total - totalBefore < packetLoss.leastRetransmissions
-    if (isQuiet || isTransferring()) return false
+    if (isQuiet) return false
     this.#connections = await counters.connections()
     if (before === undefined) return true
-    const period = [...this.#connections].map(([ends, { peer, sent, retransmitted }]) => ({
-      peer,
-      sent: sent - (before.get(ends)?.sent ?? 0),
-      retransmitted: retransmitted - (before.get(ends)?.retransmitted ?? 0),
+    const mayBeOwnDoing = ({ leastRoundTripMs }: Segments): boolean =>
+      isTransferring() && leastRoundTripMs > packetLoss.lanRoundTripMs
+    const telling = [...this.#connections].filter(([, segments]) => !mayBeOwnDoing(segments))
+    const period = telling.map(([ends, segments]) => ({
+      ...segments,
+      sent: segments.sent - (before.get(ends)?.sent ?? 0),
+      retransmitted: segments.retransmitted - (before.get(ends)?.retransmitted ?? 0),
     }))
     this.#periods = [...this.#periods, period].slice(-packetLoss.periods)
     // Otherwise a short outage would count for as long as its period is remembered.
     if (period.every(({ retransmitted }) => retransmitted === 0)) return false
     const shares = sharesOf(this.#periods.flat())
+    // Remembering a clean period would hide a fault that begins in the next one.
+    if (shares.some((share) => share < packetLoss.cleanShare)) return false
     const areAllLossy = shares.every((share) => share >= packetLoss.leastShare)
     // With one other node, nothing shows which end is at fault.
     this.#lossyMs = areAllLossy && shares.length >= 2 ? (this.#lossyMs ?? 0) : undefined

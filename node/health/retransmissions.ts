@@ -13,6 +13,8 @@ export interface Segments {
   /** Including those that were sent again. */
   readonly sent: number
   readonly retransmitted: number
+  /** The shortest round trip that the connection has seen. */
+  readonly leastRoundTripMs: number
 }
 
 /** The kernel's counters. */
@@ -38,8 +40,9 @@ export function parseConnections(listed: string, peers: readonly PeerRecord[]): 
     // Counters that are 0 are left out.
     const sent = Number(/\bdata_segs_out:(\d+)/.exec(details)?.[1] ?? 0)
     const retransmitted = Number(/\bretrans:\d+\/(\d+)/.exec(details)?.[1] ?? 0)
+    const leastRoundTripMs = Number(/\bminrtt:([\d.]+)/.exec(details)?.[1] ?? Infinity)
     // The width of the columns changes.
-    connections.set(ends.replace(/ +/, ' '), { peer, sent, retransmitted })
+    connections.set(ends.replace(/ +/, ' '), { peer, sent, retransmitted, leastRoundTripMs })
   }
   return connections
 }

@@ -176,6 +176,12 @@ export class Tunnel implements Startable {
     return new Set(this.view().paths.flatMap(({ to, kind }) => (kind === 'none' ? [to] : [])))
   }
 
+  /** When the daemon of this machine was last heard, by the boot-time clock. */
+  heardMs(name: string): number | undefined {
+    const id = this.#roster.members.keys().find((one) => this.#roster.members.get(one)?.name === name)
+    return id === undefined ? undefined : this.#paths.heardMs(id)
+  }
+
   view(): Omit<TunnelView, 'isMapped'> {
     const nameOf = (id: MachineId): string => this.#roster.members.get(id)?.name ?? ''
     const paths = this.#paths

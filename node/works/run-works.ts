@@ -20,6 +20,7 @@ import { afterLongTurn } from '../platform/turn.ts'
 import { createScheduler } from '../scheduler/scheduler.ts'
 import { agreedLevel } from '../peer/writes/feature-levels.ts'
 import type { StateStore } from '../store/types.ts'
+import type { Location } from '../tunnel/member/location.ts'
 import { signOfLifeMs } from './limits.ts'
 import { acmeLoader } from './acme-loader.ts'
 import { aggregationController } from './aggregation-controller.ts'
@@ -39,6 +40,7 @@ export interface WorksDeps {
   readonly random: Random
   readonly store: StateStore
   readonly peer: Peer
+  readonly location: Pick<Location, 'heardMs'>
   /** The cluster's; `earlierNetwork` when absent. */
   readonly ranges?: ObjectRanges | undefined
   /** The option of that name. */
@@ -53,11 +55,12 @@ export interface WorksDeps {
 
 /** Runs them here while the table of works says so. */
 export async function runWorks(
-  { clock, logger, metrics, random, peer, ranges, run, store, holders, images, defaultTolerationSeconds }: WorksDeps,
+  deps: WorksDeps,
   api: ApiServer,
   apiPort: number,
   objects: SharedObjects,
 ): Promise<void> {
+  const { clock, logger, metrics, random, peer, location, ranges, run, store, holders, images } = deps
   // Each term of holding a work writes under its own epoch: what it still has under way when the work is lost, and
   // given back to this peer later, is refused.
   const fenced = (name: string, work: string) => (epoch: number) =>
@@ -78,10 +81,11 @@ export async function runWorks(
       objects,
       afterLongTurn,
       ranges,
-      defaultTolerationSeconds,
+      defaultTolerationSeconds: deps.defaultTolerationSeconds,
       rehearsal: () => rehearsalIn(store),
       featureLevel: () => agreedLevel(store),
       refuses: (address, port) => refuses(address, port, signOfLifeMs),
+      heardMs: (node) => location.heardMs(node),
       // The cluster may get another authority.
       get rootCa() {
         return peer.identity.authority

@@ -152,7 +152,7 @@ class Engine implements PeerEngine {
       case 'consensus':
         return this.#stepConsensus(from, message.body)
       case 'membership':
-        return this.#roster.membership.step(from, message.body, this.#nowMs)
+        return this.#roster.membership.step(from, this.#health.credible(message.body), this.#nowMs)
       case 'ownership':
         return this.#stepOwnership(from, message.body)
       case 'spreading':

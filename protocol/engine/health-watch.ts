@@ -18,6 +18,8 @@ import type { BootMs, PeerId, Term, WallMs } from '../base/ids.ts'
 import type { Raft } from '../consensus/raft.ts'
 import type { Standing } from '../health/monitor.ts'
 import type { Fitness, HealthCause, HealthRecord } from '../health/types.ts'
+import type { AttachmentMessage } from '../message/attachment.ts'
+import type { MembershipMessage, Rumour } from '../message/membership.ts'
 import type { SymptomsMessage } from '../message/ownership.ts'
 import type { Leases } from './leases.ts'
 import type { Outbox } from './outbox.ts'
@@ -68,6 +70,21 @@ export class HealthWatch {
   agreed({ level = 0, health = [] }: SystemState): void {
     this.#isEnabled = level >= healthLevel
     this.#agreed = health
+  }
+
+  /**
+   * The message without what a node that is excluded for its network holds against others. It misses everybody now and
+   * then, and each of its suspicions would take a healthy node's endpoints and addresses away for a moment.
+   */
+  credible(message: MembershipMessage | AttachmentMessage): MembershipMessage | AttachmentMessage {
+    if (this.#agreed.length === 0 || !('rumours' in message)) return message
+    const isDoubtful = ({ by, peer, state }: Rumour): boolean => {
+      const accuser = recordOf(this.#agreed, by)
+      const hasPoorNetwork = accuser?.isExcluded === true && accuser.cause === 'replication'
+      // A node must still hear what it has to refute.
+      return hasPoorNetwork && peer !== this.#deps.self && (state === 'suspect' || state === 'dead')
+    }
+    return { ...message, rumours: message.rumours.filter((rumour) => !isDoubtful(rumour)) }
   }
 
   /** A node's report, from itself or by way of a full peer. */

@@ -26,6 +26,8 @@ export const healthCauses = [
   'leaderLink',
   /** The node has committed other entries than the leader (`protocol/history`). */
   'forked',
+  /** The node's own network drops large packets without an ICMP message, so clients can hang on its addresses. */
+  'smallMtu',
 ] as const
 
 /** One of {@link healthCauses}. */

@@ -81,6 +81,8 @@ export class Paths {
   readonly #touched = new Set<Pair>()
   readonly #busy = new Set<Pair>()
   readonly #sampling = new Set<Pair>()
+  /** When the daemon of each machine was last heard, by any path. */
+  readonly #heardMs = new Map<MachineId, number>()
   readonly #hubs: Hubs
   readonly #shared: PairDeps
   #place: Place
@@ -227,6 +229,7 @@ export class Paths {
     const relay = message.from === link ? noRelay : link
     if (relay !== noRelay && !over.member.mayRelay) return
     const pair = this.#touch(isNeeded ? this.#pairWith(message.from, relay) : this.#pairs.get(message.from))
+    if (pair !== undefined) this.#heardMs.set(message.from, nowMs)
     pair?.receive(message, relay, nowMs)
     if (!isNeeded && pair !== undefined) this.#endIfOver(pair)
   }
@@ -274,6 +277,11 @@ export class Paths {
   /** Whether there is a path to this machine. */
   has(id: MachineId): boolean {
     return this.#pairs.has(id)
+  }
+
+  /** When the daemon of this machine was last heard; undefined if never, or if there is no path to it. */
+  heardMs(id: MachineId): number | undefined {
+    return this.#heardMs.get(id)
   }
 
   /** The path to each other machine; in a large cluster, to those that have one. */
@@ -346,6 +354,7 @@ export class Paths {
 
   #drop(pair: Pair): void {
     this.#pairs.delete(pair.member.id)
+    this.#heardMs.delete(pair.member.id)
     for (const pairs of [this.#touched, this.#busy, this.#sampling]) pairs.delete(pair)
     this.#ended.push(pair.member.id)
   }

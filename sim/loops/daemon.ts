@@ -60,6 +60,7 @@ export class SimDaemon implements Aboard {
       features: loopFeatures, ...shared, transport: fenced(controllersWork), rootCa: 'PEM',
       agreedTimeMs: () => this.#peer.machine.timeMs, takeover: takeover(this.#peer),
       rehearsal: () => undefined, featureLevel: () => Number.POSITIVE_INFINITY, refuses: () => Promise.resolve(false),
+      heardMs: () => undefined,
     }).start()
     void createScheduler({ features: loopFeatures, ...shared, transport: fenced(schedulerWork) }).start()
     const { index, id } = this.#peer

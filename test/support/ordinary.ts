@@ -4,10 +4,11 @@ import type { ControllerDeps } from '../../node/controllers/controller.ts'
 import type { KubeletDeps } from '../../node/kubelet/types.ts'
 
 /** No rehearsal, every feature level, and no machine that answers when its daemon is down. */
-export const ordinaryCluster: Pick<ControllerDeps, 'rehearsal' | 'featureLevel' | 'refuses'> = {
+export const ordinaryCluster: Pick<ControllerDeps, 'rehearsal' | 'featureLevel' | 'refuses' | 'heardMs'> = {
   rehearsal: () => undefined,
   featureLevel: () => Number.POSITIVE_INFINITY,
   refuses: () => Promise.resolve(false),
+  heardMs: () => undefined,
 }
 
 type MachineGuard = 'admitPod' | 'isRehearsal' | 'isShuttingDown' | 'flushState' | 'undoReach'

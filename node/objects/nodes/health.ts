@@ -50,6 +50,10 @@ const words: { readonly [cause in HealthCause]: { readonly fault: string; readon
     fault: 'its network loses packets, or replication to it is too slow',
     remedy: 'Check its network connection for packet loss and a small MTU, and check its disk.',
   },
+  smallMtu: {
+    fault: 'its network drops large packets',
+    remedy: 'Compare the MTU of its network interface (`ip link`) with that of its bridge, switch or VLAN.',
+  },
   leaderLink: {
     fault: 'it reaches the leader only through another node',
     remedy: 'Check the firewalls and the connection between the two. `shoal status` names the leader.',
@@ -87,7 +91,7 @@ export function unhealthFinding(subject: string, { cause, isExcluded }: Unhealth
   const { fault, remedy } = words[cause]
   const effect = isExcluded ? '. Other nodes have taken its duties, and it gets no new Pods' : ''
   // Such a node still does all its work.
-  const isOnlySlow = !isExcluded && ['slowDisk', 'replication', 'leaderLink'].includes(cause)
+  const isOnlySlow = !isExcluded && ['slowDisk', 'replication', 'leaderLink', 'smallMtu'].includes(cause)
   const found = isOnlySlow ? warning : broken
   return about(healthTopic, found('node-unhealthy', `${subject} is unhealthy: ${fault}${effect}`, remedy))
 }

@@ -27,6 +27,7 @@ import { machineNetworks } from '../../platform/kernel/networks.ts'
 import { isMachineThatSleeps } from '../../platform/sleeping.ts'
 import type { StateReader } from '../../store/types.ts'
 import { modeOf, type TunnelMode } from '../move.ts'
+import type { PathView } from '../types.ts'
 import { describeEveryMs, doctorAnswerMs, placeSettleMs, siteSettleMs, statusPathsMs } from './limits.ts'
 import { addressBehind, addressBeside } from '../../network/address/own-address.ts'
 import type { MemberSettings } from './settings.ts'
@@ -211,6 +212,16 @@ export class Location implements Startable, PeerMachine {
   /** The paths between all machines, or between some of a large cluster; undefined without a tunnel. */
   async paths(): Promise<PathsReport | undefined> {
     return (await this.#report(statusPathsMs))?.paths
+  }
+
+  /** This machine's own paths; none without a tunnel. */
+  ownPaths(): readonly PathView[] {
+    return this.#tunnelling?.view().paths ?? []
+  }
+
+  /** When the tunnel last heard the daemon of that machine, by the boot-time clock. */
+  heardMs(name: string): number | undefined {
+    return this.#tunnelling?.heardMs(name)
   }
 
   /** For `shoal doctor`. */

@@ -178,6 +178,11 @@ export class Tunnelling implements Startable {
     return { ...this.#tunnel.view(), isMapped: this.#mapping.endpoints(this.outside.address).length > 0 }
   }
 
+  /** As `Tunnel.heardMs`. */
+  heardMs(name: string): number | undefined {
+    return this.#tunnel.heardMs(name)
+  }
+
   /** Firewalls of this machine that could not be opened. */
   obstacles(): readonly Obstacle[] {
     return this.#firewall.obstacles()

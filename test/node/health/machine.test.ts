@@ -35,7 +35,7 @@ describe('health / on a real machine', () => {
   })
 
   async function start(directory: string, hasLog = false): Promise<NodeChecks> {
-    const deps = { clock, health, metrics: noMetrics, logger: silentLogger, peers: () => [] }
+    const deps = { clock, health, metrics: noMetrics, logger: silentLogger, peers: () => [], paths: () => [] }
     checks = nodeChecks(deps, directory, hasLog)
     await checks.monitor.start()
     return checks

@@ -19,6 +19,7 @@ const [clean, lossy, dead, poor]: readonly [Rate, Rate, Rate, Rate] = [
 /** A node with one connection to each other node. */
 class Machine {
   isTransferring = false
+  leastRoundTripMs = 20
   listings = 0
   readonly #connections = new Map<string, Segments>()
   readonly #check = new PacketLossCheck({
@@ -40,7 +41,8 @@ class Machine {
       for (const [index, [more, again]] of rates.entries()) {
         const peer = `peer-${index}`
         const { sent = 0, retransmitted = 0 } = this.#connections.get(peer) ?? {}
-        this.#connections.set(peer, { peer, sent: sent + more, retransmitted: retransmitted + again })
+        const counted = { sent: sent + more, retransmitted: retransmitted + again }
+        this.#connections.set(peer, { peer, ...counted, leastRoundTripMs: this.leastRoundTripMs })
       }
       lasted.push(this.#check.check(1_000)[0]?.forMs ?? 0)
       await turn()
@@ -73,7 +75,18 @@ describe('health / packet loss', () => {
     })
   }
 
-  it('loss during a transfer is no symptom', async () => {
+  it('loss in a LAN is reported within 40 s whenever it begins, however busy the node is', async () => {
+    const busy: Rate = [2_000, 2]
+    for (let seconds = 30; seconds < 60; seconds++) {
+      const machine = new Machine()
+      machine.isTransferring = true
+      machine.leastRoundTripMs = 0.3
+      await machine.run(seconds, busy, busy)
+      ok(Math.max(...(await machine.run(40, lossy, lossy))) >= unhealthyAfterMs, `after ${seconds} s`)
+    }
+  })
+
+  it('loss during a transfer over a home line is no symptom', async () => {
     const machine = new Machine()
     machine.isTransferring = true
     equal(Math.max(...(await machine.run(120, lossy, lossy))), 0)
@@ -95,10 +108,10 @@ describe('health / packet loss', () => {
   it('knows a node by any of its addresses, and leaves strangers out', () => {
     const addresses = ['/ip4/10.214.0.2/tcp/7447']
     const endpoints = ['/ip4/192.0.2.2/tcp/7447']
-    const listed = `0  0  [::ffff:192.0.2.1]:7447  [::ffff:192.0.2.2]:4000 cubic data_segs_out:9 bytes_retrans:70 retrans:1/4
+    const listed = `0  0  [::ffff:192.0.2.1]:7447  [::ffff:192.0.2.2]:4000 data_segs_out:9 bytes_retrans:70 retrans:1/4 minrtt:0.25
 0  0  192.0.2.1:7447  192.0.2.9:4000 cubic data_segs_out:9\n`
     const found = parseConnections(listed, [{ peer: 'b', name: 'b', role: 'peer', zone: '', addresses, endpoints }])
-    deepEqual([...found.values()], [{ peer: 'b', sent: 9, retransmitted: 4 }])
+    deepEqual([...found.values()], [{ peer: 'b', sent: 9, retransmitted: 4, leastRoundTripMs: 0.25 }])
   })
 
   it('reads the counters of a real kernel', function () {
@@ -115,8 +128,9 @@ describe('health / packet loss', () => {
       await new Promise((resolve) => client.write('lost', resolve))
       sh('nft delete table ip loss')
       await once(accepted, 'data')
-      const [{ peer, sent, retransmitted }, ...more] = (await counters.connections()).values()
-      answer([peer, sent - retransmitted, retransmitted > 0, retransmitted === await counters.total(), more])`)
-    deepEqual(counted, ['b', 1, true, true, []])
+      const [{ peer, sent, retransmitted, leastRoundTripMs }, ...more] = (await counters.connections()).values()
+      const isAll = retransmitted === await counters.total()
+      answer([peer, sent - retransmitted, retransmitted > 0, isAll, Number.isFinite(leastRoundTripMs), more])`)
+    deepEqual(counted, ['b', 1, true, true, true, []])
   })
 })

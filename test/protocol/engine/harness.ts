@@ -353,7 +353,7 @@ function copyState(state: State): State {
   return { ...state, values: [...state.values], peers: new Map(peers), assignments: new Map(assignments), done: new Set(done) }
 }
 
-function systemOf(state: State, { level = 0 }: ClusterOptions): SystemState {
+export function systemOf(state: State, { level = 0 }: ClusterOptions): SystemState {
   return { peers: [...state.peers.values()], assignments: [...state.assignments.values()], level }
 }
 

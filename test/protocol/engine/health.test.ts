@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict'
 import { healthLevel } from '../../../protocol/base/levels.ts'
 import type { DirectMessage, Message } from '../../../protocol/message/message.ts'
-import { record, TestCluster } from './harness.ts'
+import { record, systemOf, TestCluster } from './harness.ts'
 
 /** Three peers and the members `g`, a guest, and `w`, a witness without a vote, for whom the test speaks. */
 function started(level = healthLevel): TestCluster {
@@ -50,6 +50,26 @@ describe('protocol / engine / health', () => {
     assert.equal(engine.status().unhealthy?.isExcluded, undefined)
     engine.step('a', { zone: 'ownership', body })
     assert.equal(engine.status().unhealthy?.isExcluded, true)
+  })
+
+  it('does not suspect a node on the word of one that is excluded for its network', () => {
+    const states = (['runtime', 'replication'] as const).map((cause) => {
+      const { engine, state } = started().peer('b')
+      const health = [{ peer: 'c', cause, sinceMs: 1, isExcluded: true, relapses: 0 }]
+      const system = { ...systemOf(state, { level: healthLevel }), health }
+      engine.applied({ index: state.index, durableIndex: 0, system })
+      const rumour = {
+        peer: 'a',
+        state: 'suspect',
+        incarnation: 99,
+        by: 'c',
+        addresses: [],
+        addressSequence: 0,
+      } as const
+      engine.step('c', { zone: 'membership', body: { kind: 'news', sequence: 0, rumours: [rumour] } })
+      return engine.status().members.find(({ peer }) => peer === 'a')?.state
+    })
+    assert.deepEqual(states, ['suspect', 'alive'])
   })
 
   it('relays nothing from or to a guest', () => {

@@ -55,6 +55,14 @@ describe('paths / what others say', () => {
     equal(relayOf(paths, guest), peer, 'an older message changes nothing')
   })
 
+  it('hears a machine itself or through a full peer, and not in what a guest says', () => {
+    const paths = machine()
+    paths.receive(otherGuest, probe(guest), 1)
+    equal(paths.heardMs(guest), undefined)
+    paths.receive(peer, probe(guest, { relay: peer }), 2)
+    equal(paths.heardMs(guest), 2)
+  })
+
   it('a relay that has become a guest carries nothing any more', () => {
     const paths = machine()
     paths.receive(peer, probe(guest, { relay: peer }), 1)

@@ -23,14 +23,8 @@ export interface LastingFault {
   readonly disables?: true
   /** The machine is switched off in between, so its Pods start again. */
   readonly reboots?: true
-  /** The others hear nothing from the node, and cannot tell it from a dead one. So they replace its Pods. */
-  readonly silences?: true
-  /** By chance the others may hear nothing for some seconds, and take the node for dead. Only then may Pods go. */
-  readonly maySilence?: true
   /** A new daemon does not have the fault. If the node restarts its daemon, there is nothing to report. */
   readonly endsWithDaemon?: true
-  /** Shoal can work around it completely, so it need not be reported. */
-  readonly mayGoUnnoticed?: true
   readonly inflict: (on: FaultyCluster, nodes: readonly [string, ...string[]]) => Promise<Heal>
 }
 
@@ -196,7 +190,6 @@ export const lastingFaults: readonly LastingFault[] = [
     name: 'dead-thread',
     hits: 'leader',
     cause: /thread/,
-    silences: true,
     disables: true,
     endsWithDaemon: true,
     inflict: (on, [node]) => stopPeerThread(on, node),
@@ -206,15 +199,12 @@ export const lastingFaults: readonly LastingFault[] = [
     hits: 'leader',
     cause: /network|packets|connection|contact/,
     disables: true,
-    // TCP doubles its wait with each loss: four in a row are a silence of 3 s.
-    maySilence: true,
     inflict: (on, [node]) => degradeLine(on, node, { lossPercent: 30 }),
   },
   {
     name: 'small-mtu',
     hits: 'leader',
     cause: /network|packets/,
-    mayGoUnnoticed: true,
     inflict: (on, [node]) => degradeLine(on, node, { mtuBytes: 1200 }),
   },
   {

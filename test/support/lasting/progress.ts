@@ -50,15 +50,6 @@ async function runsOnce({ on, unique }: Episode): Promise<boolean> {
   return pod !== undefined && pod.spec?.nodeName === running[0]
 }
 
-/** Whether the cluster has taken the node for dead at some time. */
-async function wasTakenForDead({ on, nodes: [node] }: Episode): Promise<boolean> {
-  const path = pathOf(`events?fieldSelector=involvedObject.name=${node},reason=NodeNotReady,source=node-controller`)
-  const { status, body } = await on.ask({ method: 'GET', path })
-  if (status !== 200) throw new Error(`the events of ${node} cannot be read: ${body}`)
-  const { items }: { readonly items: readonly unknown[] } = JSON.parse(body)
-  return items.length > 0
-}
-
 /** Throws unless the site serves through every node, from the same containers as before on the faulty one. */
 export async function checkServing(episode: Episode): Promise<void> {
   const { on, fault, served } = episode
@@ -68,9 +59,8 @@ export async function checkServing(episode: Episode): Promise<void> {
     const serves = async () => (await on.cluster.local.fetch(on.cluster.address(node), port, '/', 5_000)).ok
     await eventually(`the site to serve through ${node}`, serves, patienceMs)
   }
-  if (fault.reboots === true || fault.silences === true) return
+  if (fault.reboots === true) return
   const ready = await on.readyPods('app=web-svr')
-  if (fault.maySilence === true && (await wasTakenForDead(episode))) return
   for (const { metadata, status } of served) {
     const now = ready.find((pod) => pod.metadata.uid === metadata.uid)?.status?.containerStatuses?.[0]?.containerID
     if (now !== status?.containerStatuses?.[0]?.containerID) throw new Error(`${metadata.name} no longer serves`)

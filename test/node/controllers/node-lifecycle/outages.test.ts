@@ -3,6 +3,7 @@ import { deepEqual } from 'node:assert/strict'
 import type { MemberView } from '../../../../node/base/views.ts'
 import { Outages } from '../../../../node/controllers/node-lifecycle/outages.ts'
 import type { Node } from '../../../../node/objects/generated/core-v1.ts'
+import { suspicionMinMs } from '../../../../protocol/membership/limits.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 
 describe('controllers / node lifecycle / outages', () => {
@@ -21,6 +22,7 @@ describe('controllers / node lifecycle / outages', () => {
   let isRefused = true
   const outages = new Outages({
     clock,
+    heardMs: () => undefined,
     refuses: (address, port) => {
       asked.push(`${address}:${port}`)
       return Promise.resolve(isRefused)
@@ -50,6 +52,24 @@ describe('controllers / node lifecycle / outages', () => {
       ],
       [false, true, 3],
     )
+  })
+  it('waits for a daemon that the tunnel still hears, and not for one that fell silent with its machine', async () => {
+    let heardMs = clock.bootMs()
+    const hearing = new Outages({ clock, heardMs: () => heardMs, refuses: () => Promise.resolve(false) })
+    clock.advance(suspicionMinMs)
+    const dead = member('dead', clock.bootMs())
+    const found = [await hearing.isOutage(dead, node)]
+    for (const [afterMs, silentMs] of [
+      [0, 1_000],
+      [10_000, 4_000],
+      [10_000, 6_000],
+      [40_000, 0],
+    ] as const) {
+      clock.advance(afterMs)
+      heardMs = clock.bootMs() - silentMs
+      found.push(await hearing.isOutage(dead, node))
+    }
+    deepEqual(found, [false, true, true, false, false])
   })
   it('gives the daemon a minute', async () => {
     const sinceMs = clock.bootMs() + 10
