@@ -11,7 +11,7 @@ import { mountableSecrets } from './mountable-secrets.ts'
 import { namespaceProtection } from './namespace-protection.ts'
 import { nodeRestriction } from './node-restriction.ts'
 import { podSecurity } from './pod-security.ts'
-import { confinedDefaults, grantsSetting, projectGrants } from './pods/confinement.ts'
+import { allowSetting, confinedDefaults, grantsSetting, projectGrants } from './pods/confinement.ts'
 import { earlierPods } from './pods/earlier-pods.ts'
 import { laterValues } from './pods/later-values.ts'
 import { withProtectedMarks } from './pods/marks.ts'
@@ -40,7 +40,7 @@ const guards: readonly AdmissionPlugin[] = [limitRanger, nodeRestriction, oneDef
 /** Those that only judge, and see the object as it would be stored. */
 const judges: readonly AdmissionPlugin[] = [
   teamSettings, mountableSecrets, podSecurity, podResize, runtimeOverhead, laterValues, claimWarnings, serviceRanges, deviceClaims,
-  grantsSetting, projectGrants,
+  grantsSetting, allowSetting, projectGrants,
 ]
 
 /** Whether the cluster has any such configuration that may be for the request. What asks them is loaded with the first. */

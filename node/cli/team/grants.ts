@@ -14,6 +14,7 @@ import { grantedResources } from '../../objects/team/needs.ts'
 import { badArgument } from '../errors.ts'
 import type { CliContext } from '../verb.ts'
 import { clusterTooOld, grantInUse } from './errors.ts'
+import { allowWordsOf, changeAllow, checkAllowWords, fixAllow, isAllowWord } from './fixed-allow.ts'
 
 /** An object, such as `deployments/web`, with the grants that it needs. */
 interface Use {
@@ -117,6 +118,7 @@ export async function confineProject(context: CliContext, client: Client, projec
   if (found === undefined) context.err(`${project} is not deployed yet, so its namespace was created.`)
   const grants = await changeGrants(context, client, namespace, {})
   context.err(`Grants of ${project}: ${grants.join(', ') || 'none'}`)
+  if (allowWordsOf(namespace).length === 0) await fixAllow(context, client, project)
   await warnOfRisks(context, client, project, grants)
 }
 
@@ -133,11 +135,17 @@ export async function runGrant(
   if (namespace === undefined) throw badArgument.make({ argument: project, expected: 'a project that exists' })
   const isChange = given.length > 0 || flags.confine === true
   if (isChange) await requireEnforcement(client)
-  const change = flags.revoke === true ? { revoked: given } : { added: given }
+  const revokes = flags.revoke === true
+  checkAllowWords(namespace, given, revokes)
+  const others = given.filter((word) => !isAllowWord(word))
+  const change = revokes ? { revoked: others } : { added: others }
   const grants = isChange ? await changeGrants(context, client, namespace, change) : grantsOf(namespace)
   if (grants === undefined)
     return context.err(`${project} has no list of grants. --confine creates one from what it uses now.`)
+  if (flags.confine === true || grantsOf(namespace) === undefined) await fixAllow(context, client, project)
+  if (given.length > 0) await changeAllow(context, client, project, given, revokes)
+  const changed = isChange ? await client.resource(namespaces).get(project) : namespace
   if (grants.length === 0) context.err(`${project} is confined, and has no grants.`)
-  for (const grant of grants) context.out(grant)
+  for (const grant of [...grants, ...allowWordsOf(changed)]) context.out(grant)
   await warnOfRisks(context, client, project, grants)
 }

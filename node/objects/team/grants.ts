@@ -5,6 +5,9 @@ import type { Namespace } from '../generated/core-v1.ts'
 /** On a Namespace: it is confined. The value has one grant on each line. */
 export const grantsAnnotation = 'shoal.dev/grants'
 
+/** On a confined Namespace: who may connect to its ports and hosts. See fixed-allow.ts. */
+export const fixedAllowAnnotation = 'shoal.dev/allow'
+
 /** The ClusterRole of a project's users. A RoleBinding to it also confines its namespace. */
 export const projectRole = 'shoal:project'
 

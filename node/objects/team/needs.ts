@@ -19,13 +19,17 @@ const when = (isNeeded: boolean, grant: string): Needs => (isNeeded ? [grant] : 
 const named = (kind: string, value: string, free = ''): Needs =>
   when(value !== '' && value !== free, `${kind}=${value}`)
 
+/** What follows the number of a port: `/udp`, or nothing for TCP. */
+export function protocolSuffix(port: JsonObject): string {
+  const protocol = stringIn(port, 'protocol').toLowerCase()
+  return ['', 'tcp'].includes(protocol) ? '' : `/${protocol}`
+}
+
 function portNeeds(port: JsonObject, field: 'port' | 'hostPort'): Needs {
   const number = numberIn(port, field) ?? 0
   const address = stringIn(port, 'hostIP')
-  const protocol = stringIn(port, 'protocol').toLowerCase()
   const prefix = ['', '0.0.0.0'].includes(address) ? '' : `${address}:`
-  const suffix = ['', 'tcp'].includes(protocol) ? '' : `/${protocol}`
-  return when(number !== 0, `port=${prefix}${number}${suffix}`)
+  return when(number !== 0, `port=${prefix}${number}${protocolSuffix(port)}`)
 }
 
 /** By another class or by a name, a claim could bind a PersistentVolume that was prepared for somebody else. */

@@ -6,7 +6,14 @@ import { isAdministrator } from '../../../identity/rbac.ts'
 import { controllersUser } from '../../../identity/users.ts'
 import { has, isTrue, mapItems, objectIn, objectsIn, stringIn, stringsIn } from '../../../objects/access.ts'
 import type { JsonObject } from '../../../objects/json.ts'
-import { grantsAnnotation, isGrant, missingGrants, parseGrants, projectRole } from '../../../objects/team/grants.ts'
+import {
+  fixedAllowAnnotation,
+  grantsAnnotation,
+  isGrant,
+  missingGrants,
+  parseGrants,
+  projectRole,
+} from '../../../objects/team/grants.ts'
 import { containerLists } from '../../../resources/pod/every-container.ts'
 import { badRequest, forbidden } from '../../status.ts'
 import type { AdmissionPlugin, AdmissionRequest, AdmissionWorld } from '../types.ts'
@@ -43,7 +50,7 @@ const defaultPriorityGrants = (world: AdmissionWorld): readonly string[] =>
     .filter((one) => isTrue(one, 'globalDefault'))
     .map((one) => `priority-class=${stringIn(one, 'metadata', 'name')}`)
 
-/** Refuses an object that needs a grant which its project lacks. */
+/** Refuses an object that needs a grant which its project lacks, or that widens its fixed `allow`. */
 export const projectGrants: AdmissionPlugin = {
   name: 'ProjectGrants',
   handles: (request) => request.definition.namespaced && writesSpec(request),
@@ -57,7 +64,11 @@ export const projectGrants: AdmissionPlugin = {
     // What an object has already must not keep it from being scaled down or finalized.
     const kept = old === undefined ? [] : kind.needsOf(old)
     const missing = missingGrants(kind.needsOf(object), [...grants, ...kept, ...defaultPriorityGrants(world)])
-    if (missing.length === 0) return object
+    if (missing.length === 0) {
+      const { checkFixedAllow } = await import('./fixed-allow.ts')
+      checkFixedAllow(request, kind, world)
+      return object
+    }
     const remedy = `an administrator can allow it with: shoal grant ${namespace} ${missing.map(shellWord).join(' ')}`
     throw forbidden(definition, name, `the project ${namespace} has no grant for ${missing.join(', ')}; ${remedy}`)
   },
@@ -75,6 +86,17 @@ export const grantsSetting: AdmissionPlugin = {
     const wrong = parseGrants(text).find((grant) => !isGrant(grant))
     if (wrong !== undefined) throw badRequest(`${grantsAnnotation}: ${JSON.stringify(wrong)} is not a grant`)
     return object
+  },
+}
+
+/** Refuses a fixed `allow` that is misspelled. The command tells by this refusal that all nodes enforce it. */
+export const allowSetting: AdmissionPlugin = {
+  name: 'AllowSetting',
+  handles: (request) => grantsSetting.handles(request),
+  admit: async (request, world) => {
+    if (world.featureLevel() >= grantsLevel && has(request.object, 'metadata', 'annotations', fixedAllowAnnotation))
+      (await import('./fixed-allow.ts')).checkAllowSetting(request)
+    return request.object
   },
 }
 

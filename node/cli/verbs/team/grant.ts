@@ -10,12 +10,13 @@ export const grantVerb = defineVerb({
   changes: true,
   flags: [
     ['--revoke', 'remove these grants'],
-    ['--confine', 'confine the project to what it uses now, unless it is confined already'],
+    ['--confine', 'confine the project to what it uses now, unless it is already, and fix its present `allow`'],
     ...clusterFlags,
   ],
   examples: [
     'shoal grant shop',
     'shoal grant shop folder=/srv/media:ro port=8080 device=nvidia.com/gpu',
+    'shoal grant shop allow=5432=192.0.2.0/24 allow=shop.example.org/=all',
     'shoal grant shop --revoke privileged',
   ],
   run: connected(async ({ context, connection, args, flags }) =>
