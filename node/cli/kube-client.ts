@@ -1,5 +1,5 @@
-// A client of the cluster that kubectl would speak to: by --kubeconfig, KUBECONFIG, the cluster of `shoal up`,
-// kubectl's own file, or the daemon of this machine, in this order.
+// A client of the API of the selected cluster (remote/selection.ts). It uses the user's kubeconfig if there is one, and
+// otherwise asks the daemon for one.
 import { randomUUID } from 'node:crypto'
 import { controlPrefix } from '../base/control.ts'
 import { createClient } from '../client/client.ts'
@@ -16,12 +16,12 @@ import type { KubeconfigAccess } from './kubeconfig.ts'
 import { kubeconfigsOf, readAccess, serverOverride } from './remote/access.ts'
 import { headStartMs, withServingNode } from './remote/failover.ts'
 import type { TargetFlags } from './remote/flags.ts'
-import { askSocket } from './target.ts'
+import { askSocket, isRemote } from './target.ts'
 import type { Action, CliContext } from './verb.ts'
 
 /** Where the cluster is, and as whom to speak to it. */
 export async function accessOf(context: CliContext, flags: TargetFlags): Promise<KubeconfigAccess> {
-  const files = kubeconfigsOf(context, flags)
+  const files = flags.dataDir === undefined || isRemote(context, flags) ? kubeconfigsOf(context, flags) : []
   if (files.length > 0) return readAccess(context, flags, files)
   const override = serverOverride(flags)
   const text = await askSocket(context, flags, controlRoutes.kubeconfig.request({ query: { transient: true } }))

@@ -146,6 +146,12 @@ function accessIn(sources: readonly Source[], wantedContext: string | undefined)
   return { name: wantedContext ?? currentContext ?? '', access, exec: hasCredential ? undefined : execIn(user, cluster, access) }
 }
 
+/** The current context with its server and CA. It runs no program for credentials. Throws SHOAL_BAD_KUBECONFIG. */
+export async function currentClusterOf(files: readonly string[]): Promise<Record<'name' | 'server' | 'ca', string>> {
+  const { name, access } = accessIn(await sourcesOf(files), undefined)
+  return { name, server: access.server, ca: access.ca }
+}
+
 /** Reads several files as one, as KUBECONFIG lists them: the first to name something counts. Throws SHOAL_BAD_KUBECONFIG. */
 export async function readKubeconfigs(files: readonly string[], context?: string): Promise<KubeconfigAccess> {
   return (await readContext(files, context)).access

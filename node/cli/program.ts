@@ -108,6 +108,17 @@ export function describeError(error: unknown): { readonly lines: readonly string
   return { lines: [`shoal: ${String(error)}`], status: 70 }
 }
 
+/** The verb, so that it selects its cluster first if it takes a kubeconfig. */
+function selecting(verb: Verb): Verb {
+  if (!verb.flags.some(([syntax]) => syntax.startsWith('--kubeconfig '))) return verb
+  const run: Verb['run'] = async (context, args, flags, options) => {
+    if (verb.isOffline?.(args, flags) === true) return verb.run(context, args, flags, options)
+    const { selectCluster } = await import('./remote/selection.ts')
+    return verb.run(context, args, await selectCluster(context, verb, flags), options)
+  }
+  return { ...verb, run }
+}
+
 /** The verbs that this command line can mean. */
 async function verbsFor([first]: readonly string[]): Promise<readonly VerbGroup[]> {
   // People wait for this one many times a day, and the other verbs take longer to load than it does.
@@ -125,7 +136,7 @@ export async function runCli(argv: readonly string[], context: CliContext): Prom
   program.version(`shoal ${ownVersion}`, '-V, --version', 'print the version')
   for (const { title, verbs, parents = {} } of await verbsFor(argv)) {
     program.commandsGroup(`${title}:`)
-    for (const verb of verbs) attach(program, verb, context, (s) => (status = s))
+    for (const verb of verbs) attach(program, selecting(verb), context, (s) => (status = s))
     for (const [word, summary] of Object.entries(parents)) program.commands.find((command) => command.name() === word)?.description(summary)
   }
   program.helpCommand(true)

@@ -1,12 +1,12 @@
-// Which daemon a verb speaks to: the one that its flags name, one of `shoal up`, the one of this machine, or else that of
-// the user's kubeconfig, through the API.
-import { readdirSync, readFileSync } from 'node:fs'
+// How a verb reaches a daemon of the selected cluster (remote/selection.ts): by a socket if one is on this machine, and
+// otherwise through the API, with the user's kubeconfig.
 import { dirname, join, resolve } from 'node:path'
 import type { ControlRequest } from '../control/route.ts'
 import { controlRoutes } from '../control/routes.ts'
-import { failureCode } from '../platform/failures.ts'
 import { askAny, responds } from './asking.ts'
-import { badArgument, badKubeconfig, clusterStopped, daemonStarts, daemonUnreachable, requestRefused } from './errors.ts'
+import {
+  badArgument, badKubeconfig, clusterStopped, daemonStarts, daemonUnreachable, requestRefused,
+} from './errors.ts'
 import { type KubeconfigAccess, parseKubeconfig, readKubeconfigs } from './kubeconfig.ts'
 import { machineLayout, yardLayout } from './machines/layout.ts'
 import { readYardConfig, yardRuns } from './machines/yard-process.ts'
@@ -16,23 +16,14 @@ import { withServingNode } from './remote/failover.ts'
 import type { TargetFlags } from './remote/flags.ts'
 import { rememberServers } from './remote/known-servers.ts'
 import { remoteRequest } from './remote/request.ts'
+import { authorityIn, hasOwnDaemon, machineDirectory } from './remote/selection.ts'
 import { reportTransfer } from './remote/transfer.ts'
 import { isOnItsWay } from './service.ts'
 import { type CliContext, givenFlags } from './verb.ts'
 
-/** Of the daemon that systemd runs. */
-const machineSocket = '/var/lib/shoal/shoal.sock'
+const machineSocket = join(machineDirectory, 'shoal.sock')
 
-/** Whether this machine has a daemon of its own, also one that is stopped or that only root may ask. */
-function hasOwnDaemon(): boolean {
-  try {
-    return readdirSync(dirname(machineSocket)).length > 0
-  } catch (error) {
-    return failureCode(error) !== 'ENOENT'
-  }
-}
-
-/** Whether a command goes through a kubeconfig. On a peer, and beside `shoal up`, it does only if a flag says so. */
+/** Whether a command goes through a kubeconfig. A cluster on this machine is reached by its socket instead. */
 export function isRemote(context: CliContext, flags: TargetFlags, isPeer = hasOwnDaemon()): boolean {
   const [local] = givenFlags(flags, ['dataDir', 'peer'])
   const [remote] = givenFlags(flags, ['kubeconfig', 'context', 'server'])
@@ -79,7 +70,7 @@ function nameLocalCluster(context: CliContext, flags: TargetFlags): void {
   const directory = flags.dataDir
   if (directory !== undefined) context.nameCluster?.(`this machine's (${directory})`)
   else if (yardRuns(context.home)) context.nameCluster?.(`shoal up (${context.home})`)
-  else if (hasOwnDaemon()) context.nameCluster?.(`this machine's (${dirname(machineSocket)})`)
+  else if (hasOwnDaemon()) context.nameCluster?.(`this machine's (${machineDirectory})`)
 }
 
 /** Whether nobody has answered, as while a daemon restarts. */
@@ -152,12 +143,13 @@ export async function askDaemon<Answer = unknown>(context: CliContext, flags: Ta
 
 /** The user's kubeconfig, if it is of the same cluster as the daemon in this folder. */
 async function kubeconfigBeside(context: CliContext, directory: string): Promise<KubeconfigAccess | undefined> {
+  const authority = authorityIn(directory)
+  if (authority === undefined) return undefined
   try {
-    const authority = readFileSync(join(directory, 'certificates/authority.crt'), 'utf8')
     const access = await readKubeconfigs(kubeconfigsOf(context, {}))
     return access.ca.trim() === authority.trim() ? access : undefined
   } catch (error) {
-    if (badKubeconfig.is(error) || failureCode(error) !== undefined) return undefined
+    if (badKubeconfig.is(error)) return undefined
     throw error
   }
 }
@@ -166,7 +158,11 @@ async function kubeconfigBeside(context: CliContext, directory: string): Promise
  * For commands that any node can answer. If this machine's daemon does not respond, and the user has a kubeconfig of its
  * cluster, the command goes on through that. Flags that name a daemon or a server rule this out.
  */
-export async function avoidSilentDaemon(context: CliContext, flags: TargetFlags, socket = machineSocket): Promise<void> {
+export async function avoidSilentDaemon(
+  context: CliContext,
+  flags: TargetFlags,
+  socket = machineSocket,
+): Promise<void> {
   const named = givenFlags(flags, ['dataDir', 'peer', 'home', 'kubeconfig', 'context', 'server'])
   if (named.length > 0 || yardRuns(context.home)) return
   const access = await kubeconfigBeside(context, dirname(socket))

@@ -75,7 +75,7 @@ export const jsonFlag = ['--json', 'print JSON'] as const
 export type JsonFlag = Flags<[typeof jsonFlag]>
 
 /** The flags that mean the same to every verb that has them. */
-export type CommonFlags = Flags<[['--home <folder>', string], ['--dry-run', string]]>
+export type CommonFlags = Flags<[['--home <folder>', string], ['--dry-run', string], ['--yes', string]]>
 
 /** One verb: how it is called, what it says of itself, and what it does. */
 export interface Verb<Arguments = readonly string[], Values = object> {
@@ -87,6 +87,10 @@ export interface Verb<Arguments = readonly string[], Values = object> {
   readonly flags: readonly Flag[]
   /** It changes a cluster, unless with --dry-run, and so names that cluster when it connects. */
   readonly changes?: boolean | ((flags: Values) => boolean)
+  /** It deletes something, so it asks which of two clusters is meant. Verbs with `yesFlag` or --peer do so anyway. */
+  readonly destroys?: boolean
+  /** Whether this run uses no cluster, so that none is selected. */
+  readonly isOffline?: (args: Arguments, flags: Values) => boolean
   /** Takes the daemon's options as flags, too. */
   readonly takesOptions?: boolean
   readonly examples: readonly string[]

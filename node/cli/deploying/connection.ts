@@ -53,7 +53,7 @@ export async function withConnection<T>(
   use: (connection: Connection) => Promise<T>,
 ): Promise<T> {
   const access = await accessOf(context, flags).catch((error: unknown) => {
-    throw daemonUnreachable.is(error) ? noCluster.make({}, error) : error
+    throw daemonUnreachable.is(error) && flags.dataDir === undefined ? noCluster.make({}, error) : error
   })
   const transport = httpTransport(transportOptionsOf(access))
   const clock = systemClock()

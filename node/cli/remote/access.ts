@@ -1,5 +1,4 @@
-// Finds the kubeconfig that a command uses: by --kubeconfig, KUBECONFIG, the cluster of `shoal up`, or kubectl's own
-// file, in this order.
+// Finds and reads the kubeconfig of the cluster that selection.ts has selected.
 import { existsSync } from 'node:fs'
 import { badArgument } from '../errors.ts'
 import { type KubeconfigAccess, readContext } from '../kubeconfig.ts'
@@ -11,12 +10,14 @@ import { isRefreshDue, learnServers, withServingNode } from './failover.ts'
 import type { TargetFlags } from './flags.ts'
 import { renewIfDue } from './renewal.ts'
 import { warnOfRevived } from './revoked-here.ts'
+import { listedKubeconfigs } from './selection.ts'
 
 /** The kubeconfigs to read; none where only the daemon of this machine is left to ask. */
-export function kubeconfigsOf({ environment, home }: CliContext, flags: TargetFlags): readonly string[] {
+export function kubeconfigsOf(context: CliContext, flags: TargetFlags): readonly string[] {
+  const { environment, home } = context
   if (flags.kubeconfig !== undefined) return [flags.kubeconfig]
   const own = ownKubeconfig(environment)
-  const listed = (environment['KUBECONFIG'] ?? '').split(':').filter((path) => path !== '')
+  const listed = listedKubeconfigs(context)
   // As kubectl does, it passes over listed files that are not there.
   const present = listed.filter((path) => existsSync(path))
   if (present.length > 0) return present

@@ -8,6 +8,14 @@ export const noCluster = defineError<Record<string, never>>({
     'Create a cluster with `shoal add HOST`, or a local one with `shoal up`. To use an existing cluster, pass --kubeconfig.',
 })
 
+/** The person was asked which of two clusters to change, and has named neither. */
+export const clusterNotChosen = defineError<{ readonly flags: readonly string[] }>({
+  code: 'SHOAL_CLUSTER_NOT_CHOSEN',
+  message: ({ flags }) => `no cluster was chosen: pass ${flags.join(' or ')}`,
+  remedy: 'Nothing was changed. Run the command again, and type 1 or 2, or pass one of the flags.',
+  exitStatus: 2,
+})
+
 export const clusterOutOfReach = defineError<{ readonly server: string; readonly reason: string }>({
   code: 'SHOAL_CLUSTER_OUT_OF_REACH',
   message: ({ server, reason }) => `the cluster at ${server} cannot be reached: ${reason}`,

@@ -7,6 +7,7 @@ export const deployVerb = defineVerb({
   usage: 'deploy [image|service...]',
   summary: "deploy this folder's Compose file or Dockerfile, selected services, or an image",
   changes: (flags) => flags.diff !== true,
+  isOffline: (_args, flags) => flags.dryRun === true,
   flags: deployFlags,
   examples: [
     'shoal deploy --host app.example.org --email you@example.org',

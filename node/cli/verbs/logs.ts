@@ -55,6 +55,7 @@ const serviceOnly = [
   'kubeconfig',
   'context',
   'server',
+  'dataDir',
 ] as const
 
 function rejectFlags(flags: LogsFlags, keys: readonly (keyof LogsFlags)[], expected: string): void {
@@ -65,6 +66,7 @@ function rejectFlags(flags: LogsFlags, keys: readonly (keyof LogsFlags)[], expec
 export const logsVerb = defineVerb({
   usage: 'logs [service...]',
   summary: "show the logs of services, or of this node's daemon if you give no service and no -p",
+  isOffline: (services, flags) => services.length === 0 && flags.projectName === undefined,
   flags: logsFlags,
   examples: ['shoal logs -f web worker', 'shoal logs -p shop --since 10m', 'shoal logs --peer 2 --lines 20'],
   run: async (context, services, flags) => {

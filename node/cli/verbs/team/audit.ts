@@ -41,6 +41,7 @@ const offVerb = defineVerb({
   usage: 'audit off',
   summary: 'disable the audit log, and keep the recorded events',
   changes: true,
+  destroys: true,
   flags: clusterFlags,
   examples: ['shoal audit off'],
   run: connected(async ({ context, connection }) => (await audit()).switchAuditOff(context, connection)),

@@ -54,6 +54,7 @@ const removeVerb = defineVerb({
   usage: 'oidc remove',
   summary: 'remove all providers; their tokens and sessions stop working immediately',
   changes: true,
+  destroys: true,
   flags: clusterFlags,
   examples: ['shoal oidc remove'],
   run: connected(async ({ context, connection }) => (await providers()).removeProviders(context, connection)),

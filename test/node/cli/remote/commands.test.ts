@@ -125,9 +125,9 @@ describe('cli / remote / commands', function () {
   })
 
   it('all that can use a socket are tried below', () => {
-    for (const { name } of listed.filter(({ takes }) => takes('--data-dir') && takes('--kubeconfig')))
+    for (const { name } of listed.filter(({ takes }) => takes('--peer') && takes('--kubeconfig')))
       ok(
-        [...reading, ...changing].some((line) => `${line} `.startsWith(`${name} `)),
+        ['logs', ...reading, ...changing].some((line) => `${line} `.startsWith(`${name} `)),
         name,
       )
   })
@@ -176,7 +176,7 @@ describe('cli / remote / commands', function () {
     match(await refusalOf('backup /mnt/nas --every 1d --on-peers'), /the-peer/)
   })
 
-  it('a peer uses its own daemon whatever KUBECONFIG says, unless a flag names a kubeconfig', async () => {
+  it('a peer is reached by its socket, unless a flag names a kubeconfig', async () => {
     const command = new TestCommand()
     const context = { ...command.context, environment: { KUBECONFIG: join(bench.api.directory, 'config') } }
     equal(isRemote(context, {}, true), false)
