@@ -158,7 +158,7 @@ export function openingsOf({ spec = { containers: [] } }: PodTemplateSpec): read
     ...mountsOf(spec).flatMap((mount) => unlisted(mount, mountFields)),
     ...volumes.flatMap((volume) => unlisted(volume, volumeFields)).map((type) => `a volume of type ${type}`),
     ...hostPaths.filter(reachesNode).map((path) => `the host path ${path}`),
-    ...(repelsOthers ? ['anti-affinity to other namespaces'] : []),
+    ...(repelsOthers ? ['anti-affinity to other projects'] : []),
     ...(violations === '' ? [] : [violations]),
   ]
 }

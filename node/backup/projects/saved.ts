@@ -96,7 +96,7 @@ export async function readProject(
     .map(({ key, object = {} }) => ({ ...placeOf(key), object }))
   if (agreedLevel(store) < hostFoldersLevel) throw refused('not all nodes support this yet; run `shoal upgrade`')
   if (namespace === '' || namespace.startsWith('kube-')) throw refused('it is not a project')
-  if (objects.length === 0) throw refused(`the backup of ${backup.head.made} has no such namespace`)
+  if (objects.length === 0) throw refused(`the backup of ${backup.head.made} has no such project`)
   if (backup.head.volumes === undefined) throw refused('the backup was made without --volumes')
 
   const savedSecret = (secret: string): JsonObject => savedAt(backup, systemSecretsPrefix + secret) ?? {}

@@ -86,7 +86,7 @@ async function whyNotReady({ client }: ProjectParts, present: readonly Pod[]): P
   const short =
     replicated.find(({ spec, status }) => (status?.readyReplicas ?? 0) < (spec?.replicas ?? 1)) ??
     perNode.find(({ status }) => (status?.numberReady ?? 0) < (status?.desiredNumberScheduled ?? 1))
-  if (short !== undefined) return `${short.metadata.name} lacks Pods`
+  if (short !== undefined) return `${short.metadata.name} lacks containers`
   return present.length === 0 ? 'none of its services was running when the backup was made' : undefined
 }
 

@@ -66,7 +66,7 @@ async function consents({ context, flags, wanted }: ImagesOrder, registry: strin
   if (flags.withRegistryAuth === true) return true
   if (flags.yes === true || !isAttended(context)) return false
   context.err(`${registry} needs a login. Store yours (${username}) in the cluster, so that the nodes can pull?`)
-  context.err(`Everyone who can read Secrets or create Pods in the namespace ${wanted.namespace} can then use it.`)
+  context.err(`Everyone who can read Secrets or run containers in ${wanted.namespace} can then use it.`)
   return confirmed({}, 'deploy', 'yes')
 }
 

@@ -41,7 +41,7 @@ export const runFlags = [
   ['--entrypoint <command>', "replace the image's entrypoint"],
   ['--env-from-file <file>', 'set the variables of this file; may be repeated', 'repeatable'],
   ['--name <name>', 'the name of the Job'],
-  ['-l, --label <name=value>', 'add an annotation to the Pod; may be repeated', 'repeatable'],
+  ['-l, --label <name=value>', 'add an annotation to the container; may be repeated', 'repeatable'],
   ['--cap-add <capability>', 'add a Linux capability; may be repeated', 'repeatable'],
   ['--cap-drop <capability>', 'drop a Linux capability; may be repeated', 'repeatable'],
   ['--pull <policy>', 'when the node pulls the deployed image: always, missing or never'],
@@ -79,7 +79,7 @@ const formatFlag = ['--format <format>', 'table or json (default: table)'] as co
 
 /** The flags of `shoal ls`. */
 export const lsFlags = [
-  ['-a, --all', 'include projects that were undeployed and still have a namespace'],
+  ['-a, --all', 'include projects that were undeployed'],
   ['--filter <name=text>', 'list only projects whose name contains the text', 'repeatable'],
   formatFlag,
   ['-q, --quiet', 'print only the names'],
@@ -99,7 +99,7 @@ export const psFlags = [
   ['--filter <status=state>', 'the same as --status', 'repeatable'],
   formatFlag,
   ['--no-trunc', 'print whole image references'],
-  ['-q, --quiet', 'print only the names of the Pods'],
+  ['-q, --quiet', 'print only the names of the containers'],
   ['--services', 'print only the names of the services'],
   ...projectFlags,
 ] as const
@@ -133,11 +133,11 @@ export const restartFlags = [
 export type RestartFlags = Flags<typeof restartFlags>
 
 const serviceFlags = [
-  ['--since <time>', 'show lines since this time, such as 12h or 2026-01-31T14:05, including those of deleted Pods'],
+  ['--since <time>', 'show lines since this time, such as 12h or 2026-01-31T14:05, also of removed containers'],
   ['--until <time>', 'show only lines before this time'],
   ['-t, --timestamps', 'show the time of each line'],
   ['--index <n>', 'show only this replica, counted from 1 in the order of `shoal ps`'],
-  ['--no-log-prefix', 'omit the name of the Pod'],
+  ['--no-log-prefix', 'omit the name of the container'],
   ['--no-color', 'do not colour the names'],
   projectNameFlag,
   // Here -f means --follow.

@@ -4,6 +4,7 @@ import { managerLabel } from '../../deploy/convert/types.ts'
 import { historyUnreadable } from '../../deploy/history/errors.ts'
 import { readRecord } from '../../deploy/history/store.ts'
 import { type ProjectPlace, readPods, readServices, selectServices } from '../../deploy/operating/services.ts'
+import { inProjectTerms } from '../../deploy/project-words.ts'
 import { manager, projectOf } from '../../deploy/rollout/kinds.ts'
 import { isPodActive, isPodTerminal } from '../../objects/pods/lifecycle.ts'
 import { emptyRecord, originText, shortImage } from '../../objects/pods/project-record.ts'
@@ -111,10 +112,12 @@ export function runPs(context: CliContext, names: readonly string[], flags: PsFl
       if (flags.quiet === true) return rows.map(({ Name }) => Name).filter((name) => name !== '')
       if (flags.services === true) return new Set(forScripts.map(({ Service }) => Service))
       if (isJson) return forScripts.map((row) => JSON.stringify(row))
-      return tableOf(
-        containerColumns,
-        flags.trunc === false ? rows : rows.map((row) => ({ ...row, Image: shortImage(row.Image) })),
-      )
+      const shown = rows.map((row) => ({
+        ...row,
+        Status: inProjectTerms(row.Status),
+        Image: flags.trunc === false ? row.Image : shortImage(row.Image),
+      }))
+      return tableOf(containerColumns, shown)
     }
     for (const line of lines()) context.out(line)
     return 0

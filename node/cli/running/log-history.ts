@@ -53,7 +53,10 @@ async function* linesOf(request: HistoryRequest, name: string, uncovered: Set<Po
   try {
     const body = await openHistory(request, name)
     if (body === undefined) {
-      request.warn('logs of deleted Pods are missing: the cluster keeps no log history until it is upgraded', false)
+      request.warn(
+        'logs of removed containers are missing: the cluster keeps no log history until it is upgraded',
+        false,
+      )
       for (const pod of pods) uncovered.add(pod)
       return
     }
@@ -72,7 +75,7 @@ async function* linesOf(request: HistoryRequest, name: string, uncovered: Set<Po
   } catch (error) {
     // A role with resourceNames may still allow single Pods.
     const triesNames = isForbidden(error) && name === allPods && pods.length > 0
-    const what = name === allPods ? 'all Pods' : name
+    const what = name === allPods ? 'all containers' : name
     request.warn(`cannot read the log history of ${what}: ${messageOf(error)}`, !triesNames)
     if (triesNames) yield* linesByName(request, uncovered)
   }

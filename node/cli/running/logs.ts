@@ -266,7 +266,8 @@ export function runLogs(context: CliContext, names: readonly string[], flags: Lo
       throw serviceNotRunning.make({ service, reason: `has no replica ${index} with a log` })
     if (pods.length === 0 && range.since === undefined)
       context.err(
-        `No container of ${service || project.project} has a log; see \`shoal ps --all\`, or add --since 12h for Pods that are gone.`,
+        `No container of ${service || project.project} has a log; see \`shoal ps --all\`, ` +
+          'or add --since 12h for removed ones.',
       )
     const reading: Reading = { project, range, findPods, warn, print: printer(flags, pods), printedUntil: new Map() }
     const follows = flags.follow === true && range.until === undefined

@@ -14,7 +14,7 @@ const diffFlags = [
     '--since <time>',
     `show changes since a duration ago (90m, 2d) or a time (14:05, 2026-01-31) (default: ${usualSpan}, or no limit with [what])`,
   ],
-  ['-n, --namespace <name>', 'only include changes in this namespace'],
+  ['-n, --namespace <name>', 'only include changes in this project or namespace'],
   ['--all', 'include objects that the cluster deleted automatically'],
   jsonFlag,
   ...targetFlags,

@@ -13,10 +13,10 @@ import { journalTimeoutMs, ownClock, whatOf, wishOf } from './diff.ts'
 
 const undoFlags = [
   ['--since <time>', 'undo all changes by users since a duration ago (90m, 2d) or a time (14:05, 2026-01-31)'],
-  ['-n, --namespace <name>', 'only include changes in this namespace'],
+  ['-n, --namespace <name>', 'only include changes in this project or namespace'],
   ['--dry-run', 'show what would change, without changing it'],
   yesFlag,
-  ['--force', 'also overwrite later changes by others, and continue even if a new Pod could not start'],
+  ['--force', 'also overwrite later changes by others, and continue even if a new container could not start'],
   jsonFlag,
   ...targetFlags,
 ] as const

@@ -13,7 +13,7 @@ import { targetFlags } from '../remote/flags.ts'
 import { askDaemon, findTarget } from '../target.ts'
 import { defineVerb } from '../verb.ts'
 import { migrationNote } from './backups/notes.ts'
-import { checkClaim } from './replacing/following.ts'
+import { checkClaim, volumeNaming } from './replacing/following.ts'
 import { gzipIfPlain } from './volumes/archive.ts'
 
 /** Without a byte; a pipe may be read slowly, and a slow disk be written slowly. */
@@ -23,9 +23,9 @@ const silenceMs = 600_000
 const isVolumeName = (text: string): boolean => /^pvc-[a-z0-9-]+$/.test(text)
 
 export const volumeBackupVerb = defineVerb({
-  usage: 'volume backup <claim> [target]',
-  summary:
-    "archive a claim's volume, or one that is set aside, to a file, folder, bucket or standard output (-); its Pods keep running",
+  usage: 'volume backup <volume> [target]',
+  summary: 'archive a volume to a file, folder, bucket or standard output (-); its containers keep running',
+  details: `${volumeNaming} A volume that is set aside goes by its own name.`,
   flags: targetFlags,
   examples: [
     'shoal volume backup default/data-counter-1',
@@ -47,8 +47,9 @@ export const volumeBackupVerb = defineVerb({
 })
 
 export const volumeRestoreVerb = defineVerb({
-  usage: 'volume restore <claim> <source>',
-  summary: "replace a claim's data from a file, standard input (-), or the newest archive in a folder or bucket",
+  usage: 'volume restore <volume> <source>',
+  summary: "replace a volume's data from a file, standard input (-), or the newest archive in a folder or bucket",
+  details: volumeNaming,
   changes: true,
   flags: [yesFlag, ...targetFlags],
   examples: ['shoal volume restore default/data-counter-1 /mnt/nas/backups'],
@@ -82,7 +83,7 @@ export const volumeRestoreVerb = defineVerb({
       timeoutMs: silenceMs,
     })
     const answer = await askDaemon(context, flags, request)
-    context.out(`${claim} has what was saved. Start its Pods again.`)
+    context.out(`${claim} has what was saved. Start its containers again.`)
     if (answer.keptMs !== undefined)
       context.out(`Any previous data is kept for up to ${shortDuration(answer.keptMs)}: shoal volume revert ${claim}`)
     context.err(migrationNote)
@@ -91,8 +92,9 @@ export const volumeRestoreVerb = defineVerb({
 })
 
 export const volumeRevertVerb = defineVerb({
-  usage: 'volume revert <claim>',
+  usage: 'volume revert <volume>',
   summary: 'undo a `shoal volume restore` of the last three days; the current data is kept',
+  details: volumeNaming,
   changes: true,
   flags: [['--steps <count>', 'how many kept versions to go back (default: 1)'], ...targetFlags],
   examples: ['shoal volume revert default/data-counter-1'],
@@ -106,7 +108,7 @@ export const volumeRevertVerb = defineVerb({
       flags,
       controlRoutes.revertVolume.request({ query: { claim, steps: Number(steps) }, timeoutMs: silenceMs }),
     )
-    context.out(`${claim} has the data that was replaced at ${timestamp(replacedMs)}. Start its Pods again.`)
+    context.out(`${claim} has the data that was replaced at ${timestamp(replacedMs)}. Start its containers again.`)
     context.out(`To undo this: shoal volume revert ${claim}`)
     return 0
   },

@@ -45,7 +45,7 @@ async function aboutUrl(target: string, namespace: string | undefined): Promise<
 }
 
 async function aboutObject(target: string, namespace: string): Promise<Question> {
-  const [{ answerAbout, whyLines }, { isNamespaced, kindNamed }] = await Promise.all([
+  const [{ answerAbout, subjectNamed, whyLines }, { isNamespaced, kindNamed }] = await Promise.all([
     import('../why/lines.ts'),
     import('../../why/subjects.ts'),
   ])
@@ -60,15 +60,18 @@ async function aboutObject(target: string, namespace: string): Promise<Question>
       : name.includes('.')
         ? ` (a site is asked about as https://${name})`
         : ` (other kinds are named as in deployment/${name})`
-  const subject = { kind: word, namespace, name }
+  const subjectIn = async (client: Client) =>
+    second === undefined ? subjectNamed(client, namespace, name) : { kind: word, namespace, name }
   const explainMissing = (error: unknown): never => {
     throw isNotFound(error)
       ? requestRefused.make({ message: `there is no ${kind.kind} ${name}${where}${hint}` }, error)
       : error
   }
   return {
-    lines: (client, isStale) => whyLines(client, subject, isStale).catch(explainMissing),
-    json: async (client) => ({ findings: findingsOf(await answerAbout(client, subject).catch(explainMissing)) }),
+    lines: async (client, isStale) => whyLines(client, await subjectIn(client), isStale).catch(explainMissing),
+    json: async (client) => ({
+      findings: findingsOf(await answerAbout(client, await subjectIn(client)).catch(explainMissing)),
+    }),
   }
 }
 
@@ -174,17 +177,19 @@ async function answerAsJson(
 
 export const whyVerb = defineVerb({
   usage: 'why [what]',
-  summary: 'explain why a URL, workload or other object does not work, and how to fix it',
+  summary: 'explain why a URL, project, service or other object does not work, and how to fix it',
   flags: [
     ...clusterFlags,
     jsonFlag,
-    ['-n, --namespace <name>', 'the namespace (default: `default` for an object, otherwise all)'],
+    ['-n, --namespace <name>', 'the project or namespace (default: `default` for an object, otherwise all)'],
     ['--since <time>', 'list past problems since a duration ago (12h, 2d) or a time (14:05, 2026-01-31)'],
   ],
   examples: [
     'shoal why',
     'shoal why --since 12h',
     'shoal why https://shop.example.org/cart',
+    'shoal why shop',
+    'shoal why web -n shop',
     'shoal why web-7d4b9-x2x4v',
     'shoal why deployment/web -n shop',
     'shoal why service/web',

@@ -16,15 +16,16 @@ export const noSuchPlace = defineError<{ peer: string; peers: readonly string[] 
 
 export const volumeChanged = defineError<{ claim: string }>({
   code: 'SHOAL_VOLUME_CHANGED',
-  message: ({ claim }) => `the claim ${claim} now has a different volume`,
+  message: ({ claim }) => `${claim} now has a different volume`,
   remedy: 'Nothing was changed. Check its current volume with `shoal volume copies`.',
 })
 
 export const notSetAside = defineError<{ volume: string }>({
   code: 'SHOAL_NOT_SET_ASIDE',
-  message: ({ volume }) => `${volume} is not a set-aside volume, or its claim is switching back to it`,
+  message: ({ volume }) => `${volume} is not a set-aside volume, or is being put back into use`,
   remedy:
-    'Nothing was changed. `shoal volume list` shows the set-aside volumes. To delete a volume that is in use, delete its claim.',
+    'Nothing was changed. `shoal volume list` shows the set-aside volumes. ' +
+    'To delete a volume that is in use, run `shoal undeploy --volumes` or `kubectl delete pvc`.',
 })
 
 export const peerHoldsLastCopies = defineError<{ peer: string; claims: readonly string[] }>({

@@ -68,7 +68,7 @@ const rules: readonly Rule[] = [
     ),
     below('networks.*', 'ipam driver_opts'),
   ),
-  warn('has no effect: a service of another project is found as SERVICE.NAMESPACE', ofService('external_links')),
+  warn('has no effect: a service of another project is found as SERVICE.PROJECT', ofService('external_links')),
   warn('has no effect: the cluster has no Docker', ofService('use_api_socket')),
   warn(
     'has no effect: the cluster starts a container again with growing pauses',

@@ -171,7 +171,7 @@ function namesOf(
 function runtimeClassOf(service: Service, { findings }: Converting): string | undefined {
   if (service.runtime === undefined || service.runtime === 'runc') return undefined
   const name = objectName(service.runtime)
-  findings.warn(service.at('runtime'), `its Pods start only if the cluster has the RuntimeClass ${name}`)
+  findings.warn(service.at('runtime'), `its containers start only if the cluster has the RuntimeClass ${name}`)
   return name
 }
 

@@ -76,7 +76,7 @@ export function replacementOf(
   const { order, replicas = 1, maxReplicasPerNode, gpus } = service.deploy
   const obstacle = obstacleOf(service, exposure, storage)
   if (obstacle !== undefined && order === 'start-first') {
-    findings.warn(service.at('deploy', 'update_config', 'order'), `the old Pod stops first, since ${obstacle}`)
+    findings.warn(service.at('deploy', 'update_config', 'order'), `the old container stops first, since ${obstacle}`)
   }
   if (storage.isDatabase && replicas > 1) {
     findings.refuse(
@@ -88,10 +88,10 @@ export function replacementOf(
   const ownsData = storage.keepsData && replicas <= 1 && order !== 'start-first'
   if (ownsData || storage.isDatabase) refuseIfScaled(service, converting)
   if (ownsData && obstacle === undefined && order === undefined && exposure.site !== undefined) {
-    const remedy = 'if two Pods can share its volumes for a moment, say deploy.update_config.order: start-first'
+    const remedy = 'if two containers can share its volumes for a moment, say deploy.update_config.order: start-first'
     findings.warn(
       service.at('volumes'),
-      `the site pauses during a deployment, since the old Pod stops first; ${remedy}`,
+      `the site pauses during a deployment, since the old container stops first; ${remedy}`,
     )
   }
   // Only one program at a time can use a serial port.

@@ -37,7 +37,8 @@ export const mayNotUpload = defineError<{ readonly reason: string }>({
   code: 'SHOAL_MAY_NOT_UPLOAD',
   message: ({ reason }) => `you do not have permission to upload images: ${reason}`,
   remedy:
-    'Ask for the role `edit` or `shoal:image-uploader` in this namespace. If you already have `edit`, upgrade the cluster with `shoal upgrade`.',
+    'Ask for the role `edit` or `shoal:image-uploader` in this project. If you already have `edit`, ' +
+    'upgrade the cluster with `shoal upgrade`.',
 })
 
 /** The cluster has refused the image, or could not be reached for long. */

@@ -76,7 +76,7 @@ function rolloutOfDeployment(deployment: Deployment, running: Running): Rollout 
   // While the old Pods stop first, the newest ReplicaSet is still theirs.
   const sets = updatedReplicas === 0 ? [] : ownedBy(running.replicaSets, deployment.metadata)
   const newest = sets.toSorted(byRevision).at(-1)
-  const obstacle = holds(conditions, 'ReplicaFailure') ? 'its Pods are refused' : undefined
+  const obstacle = holds(conditions, 'ReplicaFailure') ? 'its containers are refused' : undefined
   return { stage: isReady ? 'ready' : undefined, wantedPods, pods: ownedBy(running.pods, newest?.metadata), obstacle }
 }
 

@@ -87,7 +87,7 @@ async function outcomeOf(
   while (clock.bootMs() - startMs < timeoutMs) {
     await pause(session)
     const pod = await client.resource(pods).get(name, namespace).catch(ifNotFound(undefined))
-    if (pod === undefined) return `its trial Pod ${name} was deleted`
+    if (pod === undefined) return `its trial container ${name} was deleted`
     const { containerStatuses: statuses = [], reason = '', message = reason } = pod.status ?? {}
     const scheduled = podCondition(pod, 'PodScheduled')
     if (scheduled?.reason === 'Unschedulable') return scheduled.message ?? scheduled.reason
@@ -105,7 +105,7 @@ async function outcomeOf(
 }
 
 function warnUnchecked({ say }: Session, service: string, reason: string): void {
-  say(`warning: ${service} stops before it is known that its new Pod can start: ${reason}`)
+  say(`warning: ${service} stops before it is known that its new container can start: ${reason}`)
 }
 
 /** Nothing runs in it, so it gives its share of a quota back at once. */
@@ -124,7 +124,7 @@ export async function runTrial(session: Session, trial: Trial, timeoutMs = defau
     if (!isRefusal(error)) throw error
     return warnUnchecked(session, service, error.message)
   }
-  if (pulled.length > 0) session.say(`${service}: pulling its image before the old Pod stops`)
+  if (pulled.length > 0) session.say(`${service}: pulling its image before the old container stops`)
   const reason = await outcomeOf(session, trial, name, timeoutMs).finally(() => deleteTrialPod(session, name))
   if (reason !== undefined) throw successorBlocked.make({ service, reason })
 }

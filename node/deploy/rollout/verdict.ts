@@ -83,8 +83,8 @@ export function wordsOf({ kind }: Workload['object'], { health, isDone, failure 
   if (kind === 'CronJob') return 'scheduled'
   if (stage === 'completed') return 'completed'
   if (kind === 'Job' && stage !== 'pending') return 'running'
-  if (isDone && wantedPods === 0) return 'has no Pod to run'
-  if (isDone) return wantedPods === 1 ? 'ready' : `ready, ${wantedPods} Pods`
+  if (isDone && wantedPods === 0) return 'has no container to run'
+  if (isDone) return wantedPods === 1 ? 'ready' : `ready, ${wantedPods} containers`
   if (obstacle !== undefined) return obstacle
   if (isDown || (restarts > 0 && readyPods < wantedPods)) return 'has ended, and is started again'
   if (readyPods === 0) return 'starting'

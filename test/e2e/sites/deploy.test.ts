@@ -167,7 +167,7 @@ describe('e2e / sites / deploy', () => {
   it('builds the application, starts its services in their order, and ends with its URL', async () => {
     const { stdout, stderr } = await deploy()
     equal(stdout, `http://${host}\n`)
-    match(stderr, /db: ready\n[^]*migrate: completed\n[^]*web: ready, 2 Pods\n/)
+    match(stderr, /db: ready\n[^]*migrate: completed\n[^]*web: ready, 2 containers\n/)
     await eventually('every peer to serve it', async () => {
       const pages = await Promise.all(cluster.names.map((peer) => request(peer, '/greeting.txt')))
       return pages.every(({ body }) => body === 'hello')

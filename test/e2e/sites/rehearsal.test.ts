@@ -124,7 +124,7 @@ describe('rehearsal and replacement', function () {
     await kubectl(production, 'rollout status -n shop deployment/web')
     await kubectl(production, `cordon ${production}`)
     const revert = [...restore(), '--namespace', 'shop', '--yes']
-    match(await shoal(production, revert, 1), /nothing was stopped, because the new Pod of web could not start/)
+    match(await shoal(production, revert, 1), /nothing was stopped, because the new container of web could not start/)
     equal(await inWeb(production, 'echo $EDITED'), 'yes\n')
     await kubectl(production, `uncordon ${production}`)
     await shoal(production, revert)

@@ -89,7 +89,7 @@ describe('e2e / sites / successors', function () {
     await refused('deploy --timeout 20', /its image cannot be pulled/)
     const before = await podNames()
     compose('db', { image: 'nginx' })
-    match(await shoal('deploy'), /pulling its image before the old Pod stops/)
+    match(await shoal('deploy'), /pulling its image before the old container stops/)
     notEqual(await podNames(), before)
     doesNotMatch(await podNames(), /trial/)
   })

@@ -19,7 +19,10 @@ const folderPatienceMs = 90_000
 export function whyLeft({ claim, peer, failure }: FillingVolume, waitedMs: number): string | undefined {
   if (failure !== undefined) return `${claim} does not have its data yet; it is tried again on ${peer}. ${failure}`
   if (peer !== undefined || waitedMs < placingMs) return undefined
-  return `${claim} gets its data when its Pod has a machine; \`shoal why\` says what that waits for. Keep the backup where it is until then`
+  return (
+    `${claim} gets its data when its container has a node; \`shoal why\` says what that waits for. ` +
+    'Keep the backup where it is until then'
+  )
 }
 
 /** Waits for these claims, and says what became of each; answers whether all have their data. */
@@ -34,7 +37,7 @@ export async function awaitData(
   let isComplete = true
   const needsCommand = folderIdleMs !== undefined
   const advice = needsCommand ? 'Leave this command running.' : 'This continues if you stop the command.'
-  if (awaited.size > 0) context.out(`The volumes are being filled, and their Pods wait for that. ${advice}`)
+  if (awaited.size > 0) context.out(`The volumes are being filled, and their containers wait for that. ${advice}`)
   while (awaited.size > 0) {
     const filling = await askDaemon(context, flags, controlRoutes.fillingVolumes.request())
     for (const claim of awaited) {

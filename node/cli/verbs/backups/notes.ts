@@ -6,5 +6,5 @@ export const migrationNote =
 
 /** What a passive cluster does not do. `made` is the time of its backup. */
 export const rehearsalNote = (made: string): string =>
-  `This cluster is a rehearsal of the backup of ${made}. Its Pods cannot connect to the outside.\n` +
+  `This cluster is a rehearsal of the backup of ${made}. Its containers cannot connect to the outside.\n` +
   'CronJobs, notifications, backups, DNS updates and certificate orders wait for `shoal promote`.'

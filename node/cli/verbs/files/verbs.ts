@@ -17,7 +17,8 @@ const listFlags = [
 ] as const
 
 const backupDetails =
-  'The source is a folder, a bucket or one backup file. A path begins with NAMESPACE/CLAIM or a host folder. Needs restic on this machine, but no cluster.'
+  'The source is a folder, a bucket or one backup file. A path begins with PROJECT/VOLUME, NAMESPACE/CLAIM or a host ' +
+  'folder. Needs restic on this machine, but no cluster.'
 const copyDetails = 'Paths are relative to the volume. Needs restic on this machine. The volume is not changed.'
 
 const actions = () => import('./actions.ts')
@@ -81,8 +82,8 @@ export const backupsVerbs: readonly Verb[] = [
 /** `shoal volume files` and `extract`. */
 export const copyFilesVerbs: readonly Verb[] = [
   defineVerb({
-    usage: 'volume files <claim> [path]',
-    summary: 'list the files in a copy of a claim',
+    usage: 'volume files <volume> [path]',
+    summary: 'list the files in a copy of a volume',
     details: copyDetails,
     flags: [...listFlags, ...copyFlags],
     examples: ['shoal volume files shop/data photos --at 1h'],
@@ -92,7 +93,7 @@ export const copyFilesVerbs: readonly Verb[] = [
     },
   }),
   defineVerb({
-    usage: 'volume extract <claim> <path> [folder]',
+    usage: 'volume extract <volume> <path> [folder]',
     summary: 'extract a file or folder from a copy into a local folder (default: the current one)',
     details: copyDetails,
     flags: copyFlags,

@@ -14,7 +14,7 @@ export const noSuchCopy = defineError<{ claim: string; source: string | undefine
 export const volumeNotReplaced = defineError<{ reasons: readonly string[] }>({
   code: 'SHOAL_VOLUME_NOT_REPLACED',
   message: ({ reasons }) => reasons.join('\n'),
-  remedy: 'These claims keep their current volumes. Fix the cause and run the command again.',
+  remedy: 'These volumes stay as they are. Fix the cause and run the command again.',
 })
 
 export const volumesStay = defineError<{ reasons: readonly string[] }>({

@@ -12,6 +12,7 @@ import {
   progressOf,
   requestOf,
 } from '../../../copies/api.ts'
+import { inTermsOf } from '../../../deploy/project-words.ts'
 import { unknownRouteCode } from '../../control-client.ts'
 import { badArgument, requestRefused } from '../../errors.ts'
 import { poll, pollUntil } from '../../polling.ts'
@@ -24,7 +25,7 @@ import { volumeNotReplaced, volumesStay } from './errors.ts'
 /** Of the verbs that give a claim another volume. */
 export const toFlag = [
   '--to <node>',
-  'the destination node (default: one that fits the Pods, preferably one with a copy)',
+  'the destination node (default: one that fits the containers, preferably one with a copy)',
 ] as const
 
 /** Terabytes over a line at home take days. */
@@ -36,9 +37,13 @@ const briefly = { everyMs: 400, timeoutMs: 60_000 }
 /** Before a move begins, the target node pulls the images of its Pods. */
 const checkTimeoutMs = 3_600_000
 
+/** For the help of the verbs that take a volume. */
+export const volumeNaming = 'Name the volume as PROJECT/VOLUME, or in Kubernetes as NAMESPACE/CLAIM.'
+
 /** Throws badArgument unless this is written as a claim is. */
 export function checkClaim(claim: string): void {
-  if (!/^[^/]+\/[^/]+$/.test(claim)) throw badArgument.make({ argument: claim, expected: '<namespace>/<claim>' })
+  if (!/^[^/]+\/[^/]+$/.test(claim))
+    throw badArgument.make({ argument: claim, expected: '<namespace>/<claim> or <project>/<volume>' })
 }
 
 /** What the cluster knows of a claim. */
@@ -78,7 +83,7 @@ export async function replaceVolumes(
     const body = { claim: keyOf(claim), volume: volume.metadata.name ?? '', source, peer: flags.to, check }
     const request = controlRoutes.replaceVolume.request({ body, timeoutMs: checkTimeoutMs })
     const answer = await askDaemon(context, flags, request)
-    say(answer.notes ?? [])
+    say((answer.notes ?? []).map((note) => inTermsOf(claim, note)))
   }
   const look = async ({ report: before }: Wish) => {
     const { claim } = await reportOf(context, flags, keyOf(before.claim))
@@ -89,11 +94,11 @@ export async function replaceVolumes(
           ? 'failed'
           : 'running'
         : 'done'
-    const message =
+    const words =
       state === 'failed' && progress?.state !== 'failed'
         ? 'The request was withdrawn.'
         : (progress?.message ?? 'asked; it goes on if this command is interrupted')
-    return { state, line: `${keyOf(claim)}: ${message}` }
+    return { state, line: `${keyOf(claim)}: ${inTermsOf(claim, words)}` }
   }
   const reasons =
     (await poll(async () => {

@@ -2,6 +2,7 @@
 // and ask; the cluster's controllers do it.
 import { keyOf } from '../../../client/object-cache.ts'
 import { controlRoutes } from '../../../control/routes.ts'
+import { inTermsOf } from '../../../deploy/project-words.ts'
 import { homeOf } from '../../../objects/volumes/matching.ts'
 import {
   type Choice,
@@ -19,7 +20,7 @@ import { targetFlags, type TargetFlags } from '../../remote/flags.ts'
 import { askDaemon } from '../../target.ts'
 import { type CliContext, defineVerb, jsonFlag, type Verb } from '../../verb.ts'
 import { noSuchCopy } from './errors.ts'
-import { awaitCopies, checkClaim, replaceVolumes, reportOf, toFlag, type Wish } from './following.ts'
+import { awaitCopies, checkClaim, replaceVolumes, reportOf, toFlag, volumeNaming, type Wish } from './following.ts'
 import { claimWords, describeCopies, peerWords, podWarnings } from './words.ts'
 
 /** Says this, and answers whether the person agrees. */
@@ -48,8 +49,9 @@ const wishOf = (report: ClaimReport, choice: Choice): Wish => ({
 })
 
 const volumeCopiesVerb = defineVerb({
-  usage: 'volume copies <claim>',
-  summary: "list a claim's copies and the volumes that it has set aside",
+  usage: 'volume copies <volume>',
+  summary: "list a volume's copies, and its data that was set aside",
+  details: volumeNaming,
   flags: [jsonFlag, ...targetFlags],
   examples: ['shoal volume copies default/data-db-0'],
   run: async (context, [claim], flags) => {
@@ -76,8 +78,9 @@ const volumeCopiesVerb = defineVerb({
 })
 
 const volumeRecoverVerb = defineVerb({
-  usage: 'volume recover <claim>',
-  summary: 'recover a claim from a copy, and set its current volume aside',
+  usage: 'volume recover <volume>',
+  summary: 'recover a volume from a copy, and set its current data aside',
+  details: volumeNaming,
   changes: true,
   flags: [
     ['--from <name>', 'a copy or volume that `shoal volume copies` lists (default: the newest copy)'],
@@ -112,15 +115,17 @@ const volumeRecoverVerb = defineVerb({
         wishes.push(wishOf(sibling, its))
       }
     }
-    if (!(await agrees(context, flags, lines, { command: 'volume recover', word: claim }))) return 1
+    const said = lines.map((line) => inTermsOf(report.claim, line))
+    if (!(await agrees(context, flags, said, { command: 'volume recover', word: claim }))) return 1
     await replaceVolumes(context, flags, wishes)
     return 0
   },
 })
 
 const volumeMoveVerb = defineVerb({
-  usage: 'volume move <claim>',
-  summary: "move a claim's volume to another node; its Pods stop only while the last changes are copied",
+  usage: 'volume move <volume>',
+  summary: 'move a volume to another node; its containers stop only while the last changes are copied',
+  details: volumeNaming,
   changes: true,
   flags: [toFlag, yesFlag, ...targetFlags],
   examples: ['shoal volume move default/data-db-0', 'shoal volume move default/data-db-0 --to beta'],
@@ -142,8 +147,9 @@ const volumeMoveVerb = defineVerb({
 })
 
 const volumeCancelVerb = defineVerb({
-  usage: 'volume cancel <claim>',
-  summary: 'cancel an unfinished move or recovery; the claim keeps its volume',
+  usage: 'volume cancel <volume>',
+  summary: 'cancel an unfinished move or recovery; the volume stays as it is',
+  details: volumeNaming,
   changes: true,
   flags: targetFlags,
   examples: ['shoal volume cancel default/data-db-0'],

@@ -1,6 +1,7 @@
 // What the command shows of a claim's copies, and says before a volume comes back or moves. Pure.
 import type { VolumeSummary } from '../../../base/control.ts'
 import { keyOf } from '../../../client/object-cache.ts'
+import { inTermsOf, isDeployed } from '../../../deploy/project-words.ts'
 import { homeOf } from '../../../objects/volumes/matching.ts'
 import {
   ageWords,
@@ -29,7 +30,7 @@ export const peerWords = (peer: string | undefined, state: VolumeSummary['peerSt
 
 /** Where a claim's volume is, and who uses it. */
 export function claimWords({ claim, volume, peerState, pods }: ClaimReport): string {
-  const users = pods.map(({ name }) => name).join(', ') || 'no Pod'
+  const users = pods.map(({ name }) => name).join(', ') || inTermsOf(claim, 'no Pod')
   return `${keyOf(claim)} has its volume on ${peerWords(homeOf(volume), peerState)}; used by ${users}.`
 }
 
@@ -49,10 +50,10 @@ export function describeCopies(report: ClaimReport): readonly string[] {
   const aside = setAsideOf(claim, volumes)
   if (instants.length === 0 && aside.length === 0) {
     const { name, namespace } = claim.metadata
-    return [
-      claimWords(report),
-      `It has no copies. To have some: kubectl annotate pvc -n ${namespace} ${name} shoal.dev/copies=2`,
-    ]
+    const remedy = isDeployed(claim)
+      ? 'add `x-shoal: { copies: 2 }` to the volume in the compose file, and deploy'
+      : `kubectl annotate pvc -n ${namespace} ${name} shoal.dev/copies=2`
+    return [claimWords(report), `It has no copies. To have some: ${remedy}`]
   }
   const note = (instant: Instant): string =>
     [
@@ -78,7 +79,7 @@ export function describeCopies(report: ClaimReport): readonly string[] {
 }
 
 /** The volumes that are set aside, and what can be done with one. */
-export function describeSetAside(volumes: readonly SetAsideSummary[]): readonly string[] {
+export function describeSetAside(volumes: readonly SetAsideSummary[], areOfProjects = false): readonly string[] {
   if (volumes.length === 0) return []
   const rows = volumes.map((one) => [
     one.volume,
@@ -89,7 +90,8 @@ export function describeSetAside(volumes: readonly SetAsideSummary[]): readonly 
   ])
   return [
     '',
-    ...table([['SET ASIDE', 'CLAIM', 'PEER', 'SINCE', 'ON DISK'], ...rows]),
-    'Go back to one (shoal volume recover <claim> --from <volume>), save it (shoal volume backup <volume>), or remove it (shoal volume discard <volume>).',
+    ...table([['SET ASIDE', areOfProjects ? 'OF' : 'CLAIM', 'PEER', 'SINCE', 'ON DISK'], ...rows]),
+    `Go back to one (shoal volume recover ${areOfProjects ? '<project>/<name>' : '<claim>'} --from <volume>), ` +
+      'save it (shoal volume backup <volume>), or remove it (shoal volume discard <volume>).',
   ]
 }

@@ -12,7 +12,8 @@ import { countWords, sizeCell } from '../../volume-words.ts'
 
 const nothingKept = 'No data of deleted volumes is kept.'
 const purgeWarning =
-  'This data will be permanently deleted. `shoal undo` can then restore these claims only empty, or from their copies, which are kept for three more days.'
+  'This data will be permanently deleted. `shoal undo` can then restore these volumes only empty, ' +
+  'or from their copies, which are kept for three more days.'
 
 async function deletedOf(context: CliContext, flags: TargetFlags): Promise<readonly DeletedVolumeStatus[]> {
   return (await askDaemon(context, flags, controlRoutes.deletedVolumes.request())).deleted
@@ -26,7 +27,7 @@ function deletedTable(deleted: readonly DeletedVolumeStatus[]): readonly string[
     `${shortDuration(ageMs)} ago`,
     volume,
   ])
-  return table([['CLAIM', 'PEER', 'SIZE', 'DELETED', 'VOLUME'], ...rows])
+  return table([['NAME', 'PEER', 'SIZE', 'DELETED', 'VOLUME'], ...rows])
 }
 
 /** Those that a person means by a claim, by a volume, or by `namespace/` for all of a namespace. */
@@ -38,7 +39,7 @@ function meant(deleted: readonly DeletedVolumeStatus[], what: string): readonly 
 
 export const volumeDeletedVerb = defineVerb({
   usage: 'volume deleted',
-  summary: 'list deleted claims whose data `shoal undo` can still restore',
+  summary: 'list deleted volumes whose data `shoal undo` can still restore',
   flags: [jsonFlag, ...targetFlags],
   examples: ['shoal volume deleted'],
   run: async (context, _args, flags) => {
@@ -49,7 +50,7 @@ export const volumeDeletedVerb = defineVerb({
       for (const line of [
         ...deletedTable(deleted),
         '',
-        '`shoal undo` brings a claim back with its data; `shoal volume purge` deletes the data for good.',
+        '`shoal undo` brings a volume back with its data; `shoal volume purge` deletes the data for good.',
       ])
         context.out(line)
     return 0
@@ -57,19 +58,19 @@ export const volumeDeletedVerb = defineVerb({
 })
 
 export const volumePurgeVerb = defineVerb({
-  usage: 'volume purge [claim]',
-  summary: 'permanently delete the retained data of a deleted claim or volume, or of a namespace (shop/)',
+  usage: 'volume purge [volume]',
+  summary: 'permanently delete the retained data of a deleted volume, or of a project or namespace (shop/)',
   changes: true,
-  flags: [['--all', 'purge all deleted claims'], yesFlag, ...targetFlags],
+  flags: [['--all', 'purge all deleted volumes'], yesFlag, ...targetFlags],
   examples: ['shoal volume purge shop/data-db-0', 'shoal volume purge shop/', 'shoal volume purge --all'],
   run: async (context, [what], flags) => {
     if ((what === undefined) !== (flags.all === true))
-      throw badArgument.make({ argument: what ?? 'volume purge', expected: 'either <namespace>/<claim> or --all' })
+      throw badArgument.make({ argument: what ?? 'volume purge', expected: 'either a volume or --all' })
     const deleted = await deletedOf(context, flags)
     const doomed = what === undefined ? deleted : meant(deleted, what)
     if (doomed.length === 0) {
       if (what !== undefined)
-        throw badArgument.make({ argument: what, expected: 'a claim or volume that `shoal volume deleted` lists' })
+        throw badArgument.make({ argument: what, expected: 'a volume that `shoal volume deleted` lists' })
       context.out(nothingKept)
       return 0
     }

@@ -19,7 +19,10 @@ export interface ClaimReport {
 }
 
 /** A claim in the list of all. */
-export interface ListedVolume extends VolumeSummary, Partial<Pick<VolumeStatus, 'sizeBytes' | 'copy'>> {}
+export interface ListedVolume extends VolumeSummary, Partial<Pick<VolumeStatus, 'sizeBytes' | 'copy'>> {
+  /** Set if `shoal deploy` made it. It chooses the command's words, and is not part of --json. */
+  readonly isOfProject?: true
+}
 
 /** A volume that is set aside. */
 export interface SetAsideSummary {

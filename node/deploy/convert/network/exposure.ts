@@ -89,7 +89,7 @@ function reasonAgainst(
   if (port.published === undefined) return `is left out: a port at one address needs a number; ${remedy}`
   const mustOverlap = site !== undefined || service.deploy.order === 'start-first'
   return mustOverlap && isLoopback(port)
-    ? `is left out, so that a new Pod can start beside the old one; ${remedy}`
+    ? `is left out, so that a new container can start beside the old one; ${remedy}`
     : undefined
 }
 

@@ -85,7 +85,7 @@ export function addPolicy(service: Service, exposure: Exposure, converting: Conv
     if (network?.external === true) {
       converting.findings.warn(
         network.at('external'),
-        'services of other projects in this network are found as SERVICE.NAMESPACE',
+        'services of other projects in this network are found as SERVICE.PROJECT',
       )
     }
   }

@@ -78,7 +78,7 @@ function checkCopies(volume: Volume, { findings, namespace }: Converting): void 
   if (annotations.length === 0) return
   if (external) {
     const command = `kubectl annotate pvc -n ${namespace} ${objectName(volume.name)} ${annotations.join(' ')}`
-    findings.refuse(origin, `an external volume is not the project's to change; ask for this on its claim: ${command}`)
+    findings.refuse(origin, `an external volume is not the project's to change; ask for this with: ${command}`)
   } else if (Object.keys(driverOptions).length > 0) {
     findings.refuse(origin, 'only volumes that Shoal makes get copies; remove driver_opts, or these keys')
   } else if (
@@ -110,7 +110,7 @@ export function namedVolume(key: string, converting: Converting): string | Other
   const hasOptions = Object.keys(volume.driverOptions).length > 0
   const backing = hasOptions ? backingByOptions(volume, converting) : undefined
   if ((volume.driver ?? 'local') !== 'local' || (hasOptions && backing === undefined)) {
-    const remedy = 'name a storage class with x-shoal.class, or a claim of your own with external'
+    const remedy = 'name a storage class with x-shoal.class, or a volume of your own with external'
     findings.refuse(
       volume.at(hasOptions ? 'driver_opts' : 'driver'),
       `the data would not be where this says; ${remedy}`,

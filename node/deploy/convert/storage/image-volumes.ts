@@ -47,7 +47,8 @@ function mountingOf(mount: Mount, service: Service, converting: Converting): Mou
   }
   findings.warn(
     mount.at(),
-    `the image declares the volume ${target}; each replica has its own, and loses it when its Pod is replaced; to keep it, name it under volumes`,
+    `the image declares the volume ${target}; each replica has its own, and loses it when it is replaced; ` +
+      'to keep it, name it under volumes',
   )
   const backing = { kind: 'other', source: { emptyDir: {} }, isLasting: false, fill: 'image' } as const
   return { origin: mount.at(), target, readOnly, backing }

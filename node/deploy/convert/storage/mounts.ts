@@ -143,7 +143,10 @@ function storageOf(service: Service, data: readonly string[], converting: Conver
     written.length === 0 &&
     !service.mounts.some(({ type, target }) => type === 'tmpfs' && target !== '/dev/shm')
   ) {
-    findings.warn(service.at('image'), 'this database has no volume, so it starts empty whenever its Pod is replaced')
+    findings.warn(
+      service.at('image'),
+      'this database has no volume, so it starts empty whenever its container is replaced',
+    )
   }
   if (service.deploy.mode === 'global' && mounted.length > 0) {
     findings.refuse(

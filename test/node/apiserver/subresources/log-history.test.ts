@@ -129,7 +129,7 @@ describe('apiserver / subresources / log history', function () {
     equal(await read({ as, pod: 'db', query: 'pod=web' }), 'two')
     const { lines, warnings } = await command(as)
     equal(lines.map(({ text }) => text).join(), 'two')
-    match(warnings, /^note: .* of all Pods: .*\nfailure: .* of web: .*forbidden/)
+    match(warnings, /^note: .* of all containers: .*\nfailure: .* of web: .*forbidden/)
   })
 
   it('hides the logs from a new namespace, except after an undo from those who may read all namespaces', async () => {

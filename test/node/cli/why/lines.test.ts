@@ -36,6 +36,20 @@ describe('cli / why / objects', function () {
     await cluster.says([], /^Nothing is in trouble\.$/)
   })
 
+  it("speaks of a project's services and containers, but not of other objects, and not in JSON", async () => {
+    const labels = 'labels: {app.kubernetes.io/managed-by: shoal, app.kubernetes.io/part-of: mixed}'
+    const ofProject = (yaml: string): string => yaml.replace('{name: web}', `{name: web, ${labels}}`)
+    const ofKubectl = deployment('plain', 1, unready) + service('plain')
+    await cluster.fill('mixed', ofProject(deployment('web', 1, unready)) + ofProject(service('web')) + ofKubectl)
+    await says('web', 'mixed', /^0 of 1 container is ready\n {2}Container web-[^]*Its healthcheck runs/)
+    await says('deploy/plain', 'mixed', /^0 of 1 Pod is Ready\n {2}Pod plain-[^]*Its readinessProbe runs/)
+    await says('web', 'mixed', /0 of 1 Pod is Ready/, '--json')
+    const titles = (await cluster.why('-n', 'mixed')).out.filter((line) => line.endsWith(' in mixed:'))
+    deepEqual(titles.toSorted(), ['Deployment plain in mixed:', 'Service plain in mixed:', 'Service web in mixed:'])
+    await cluster.delete('/api/v1/namespaces/mixed')
+    await cluster.says(['namespace/mixed'], /there is no Namespace mixed/)
+  })
+
   it('ends with 2 for what is no kind and with 1 for what is not there', async () => {
     deepEqual(
       (await Promise.all(['boat/dory', 'pod/', 'ftp://example.test'].map((target) => cluster.why(target)))).map(
@@ -170,7 +184,7 @@ spec: { selector: { app: renamed }, ports: [{ port: 80 }] }
       'doors',
       /^No Pod declares port 8080, to which its port 80 leads\n {2}Its Pods declare 80\./,
     )
-    await says('service/renamed', 'doors', /^No Pod has the labels app=renamed\n.*Run `shoal deploy` again/)
+    await says('service/renamed', 'doors', /^No container runs behind it\n.*Run `shoal deploy` again/)
     await says('service/typo', 'doors', /^No Pod has the labels app=nmaed\n {2}Pod named has app=named, not app=nmaed/)
     await says(
       'service/sick',

@@ -324,7 +324,7 @@ describe('deploy / rollout / deploy', function () {
     await bench.client
       .resource(services)
       .create({ metadata: { namespace: bench.namespace, name: 'web' }, spec: { ports: [{ port: 80 }] } })
-    await rejects(bench.deploy({ web: web('1') }), /that it does not own in the namespace shop\d+: service\/web/)
+    await rejects(bench.deploy({ web: web('1') }), /shop\d+ would overwrite objects that it does not own: service\/web/)
     deepEqual(await bench.keys(), ['service/web'])
   })
 

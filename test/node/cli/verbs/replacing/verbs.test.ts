@@ -111,7 +111,7 @@ describe('cli / verbs / replacing', () => {
       [['recover', claim, '--yes'], /has no complete copy/],
       [['recover', claim, '--from', 'abc'], /abc is neither a copy of default\/data-db-0 nor/],
       [['move', 'data-db-0'], /expected <namespace>\/<claim>/],
-      [['move', 'default/other'], /there is no claim default\/other/],
+      [['move', 'default/other'], /there is no volume default\/other/],
       [['move', claim, '--to', 'x'], /there is no node x that can receive the volume; available nodes: a, b, c/],
       [['cancel', claim], /neither moving nor coming back/],
     ]

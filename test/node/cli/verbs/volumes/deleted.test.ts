@@ -31,7 +31,7 @@ describe('cli / verbs / volumes / deleted', () => {
 
   it('lists what is kept', async () => {
     deepEqual((await command.ask('volume', 'deleted')).out.slice(0, 3), [
-      'CLAIM           PEER           SIZE     DELETED   VOLUME',
+      'NAME            PEER           SIZE     DELETED   VOLUME',
       'shop/data       amber          2.0 GB   15m ago   a',
       'shop/cache      basil (gone)   2.0 GB   15m ago   b',
     ])
