@@ -102,7 +102,7 @@ export const backupUnfinished = defineError<{ what: string }>({
 export const notAVolumeArchive = defineError<{ claim: string; place: string }>({
   code: 'SHOAL_NO_VOLUME_ARCHIVE',
   message: ({ claim, place }) => `there is no archive of the volume of ${claim} in ${place}`,
-  remedy: 'Specify a file created by `shoal volume backup`, for this claim or another. Nothing was changed.',
+  remedy: 'Specify a file created by `shoal volume backup`, of this volume or another. Nothing was changed.',
   exitStatus: 2,
 })
 
@@ -192,7 +192,8 @@ export const dataMissing = defineError<{ claims: number; first: string; reason: 
   message: ({ claims, first, reason }) =>
     `the data of ${first}${claims === 1 ? '' : ` and ${claims - 1} more`} was not found: ${reason}`,
   remedy:
-    'Nothing was changed. Restore from the location that has the `volumes` folder next to the backup, or use --without-volumes to start those claims empty.',
+    'Nothing was changed. Restore from the location that has the `volumes` folder next to the backup, ' +
+    'or use --without-volumes to start those volumes empty.',
 })
 
 export const folderNotConnected = defineError<{ address: string }>({

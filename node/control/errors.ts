@@ -46,26 +46,33 @@ export const noHolder = defineError<{ why: string }>({
 
 export const noSuchClaim = defineError<{ claim: string }>({
   code: 'SHOAL_NO_SUCH_CLAIM',
-  message: ({ claim }) => `there is no claim ${claim}`,
-  remedy: 'Specify the claim as <namespace>/<claim>. `shoal volume list` shows all claims.',
+  message: ({ claim }) => `there is no volume ${claim}`,
+  remedy: 'Name it as PROJECT/VOLUME or NAMESPACE/CLAIM. `shoal volume list` shows all volumes.',
 })
 
 export const noLocalVolume = defineError<{ claim: string }>({
   code: 'SHOAL_NO_LOCAL_VOLUME',
-  message: ({ claim }) => `the claim ${claim} has no local volume, so there is nothing to abandon`,
-  remedy: "Check the claim's status with `kubectl describe pvc`.",
+  message: ({ claim }) => `${claim} has no local volume, so there is nothing to abandon`,
+  remedy: '`shoal volume list` shows its status.',
 })
 
 export const noOwnVolume = defineError<{ claim: string; isBound: boolean }>({
   code: 'SHOAL_NO_OWN_VOLUME',
-  message: ({ claim, isBound }) => (isBound ? `the volume of the claim ${claim} was not created by Shoal: its data is in external storage` : `the claim ${claim} has no volume yet`),
-  remedy: "A local-path claim gets its volume when its first Pod starts. Back up external volumes with your storage system's tools, such as VolumeSnapshots.",
+  message: ({ claim, isBound }) =>
+    isBound
+      ? `the volume of ${claim} was not created by Shoal: its data is in external storage`
+      : `${claim} has no volume yet`,
+  remedy:
+    'A local-path volume is created when its first container starts. ' +
+    "Back up external volumes with your storage system's tools, such as VolumeSnapshots.",
 })
 
 export const volumeInUse = defineError<{ claim: string; pods: readonly string[] }>({
   code: 'SHOAL_VOLUME_IN_USE',
   message: ({ claim, pods }) => `the volume of ${claim} is used by ${pods.join(', ')}`,
-  remedy: 'Stop its Pods (`kubectl scale --replicas=0`), restore the volume, and start them again. Nothing was changed.',
+  remedy:
+    'Stop its containers (`shoal stop`, or `kubectl scale --replicas=0`), restore the volume, and start them again. ' +
+    'Nothing was changed.',
 })
 
 export const peerHoldsVolumes = defineError<{ peer: string; claims: readonly string[] }>({

@@ -42,8 +42,8 @@ async function isBegun({ client }: ProjectParts, project: SavedProject, as: stri
   const { annotations, deletionTimestamp } = present.metadata
   const refused = (reason: string): Error => restoreRefused.make({ namespace: project.namespace, reasons: [reason] })
   const origin = annotations?.[cloneOfAnnotation]
-  if (deletionTimestamp !== undefined) throw refused(`the namespace ${as} is still being deleted`)
-  if (!isClone(present)) throw refused(`the namespace ${as} exists; choose another name`)
+  if (deletionTimestamp !== undefined) throw refused(`${as} is still being deleted`)
+  if (!isClone(present)) throw refused(`${as} exists; choose another name`)
   if (origin !== project.id)
     throw refused(`${as} is a clone of ${origin}; run \`kubectl delete namespace ${as}\` first`)
   return true

@@ -71,7 +71,7 @@ function forClaim(parts: ProjectParts, project: SavedProject, title: string, cop
   if (claim === undefined && present === undefined) return undefined
   if (claim === undefined)
     throw refused(project, `${title} is deleted, but its volume is not; restore without --replace-data first`)
-  if (present === undefined) throw refused(project, `${title} has no volume; delete that claim first`)
+  if (present === undefined) throw refused(project, `${title} has no storage yet; delete it first`)
   if (!isOwnVolume(present)) throw refused(project, `Shoal does not manage the volume of ${title}`)
   if (requestOf(claim) !== undefined || claim.metadata.deletionTimestamp !== undefined)
     throw refused(project, `${title} is being moved, recovered or deleted`)

@@ -50,7 +50,7 @@ export const deployFlags = [
   ['--profile <name>', 'also deploy the services of this profile; may be repeated', 'repeatable'],
   [
     '-p, --project-name <name>',
-    'the name of the project and its namespace (default: `name` in the file, or the name of the folder or image)',
+    'the name of the project (default: `name` in the file, or the name of the folder or image)',
   ],
   ['--dry-run', 'print the objects as YAML, without building or connecting to a cluster'],
   ['--diff', 'build, and show what would change in the cluster, without the values of secrets'],

@@ -45,10 +45,7 @@ export async function runUndeploy(
       context.out(
         `Its volumes stay for the next deployment: ${kept.join(', ')}. \`shoal undeploy ${namespace} --volumes\` deletes them.`,
       )
-    else
-      context.out(
-        `Its namespace stays, with any certificates. \`kubectl delete namespace ${namespace}\` removes that too.`,
-      )
+    else context.out(`Any certificates stay. \`kubectl delete namespace ${namespace}\` removes them too.`)
     return 0
   })
 }

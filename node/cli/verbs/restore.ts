@@ -27,13 +27,13 @@ import { bothActive, isAsked, takeOver, warnOfOriginal } from './backups/takeove
 
 const restoreFlags = [
   ['--dry-run', 'show what would change, without changing it'],
-  ['--namespace <name>', 'restore only this namespace and the volumes of its claims'],
+  ['--namespace <name>', 'restore only this project or namespace, with its volumes'],
   ...projectFlags,
   ['--at <time>', 'use the newest backup up to this time, such as 2d, 14:05 or 2026-01-31T14:05'],
   ['--selector <labels>', 'restore only objects that match this label selector'],
   ['--keys', "also restore the cluster's keys, so that kubeconfigs and tokens from before the backup keep working"],
   ['--without-secrets', 'skip Secrets that this cluster cannot decrypt'],
-  ['--without-volumes', 'create empty volumes for claims whose data is missing from the backup'],
+  ['--without-volumes', 'create volumes empty if the backup lacks their data'],
   ['--node <old=new>', 'restore the host folders of a lost node on this node; repeatable', 'repeatable'],
   ['--rehearse', 'keep this new cluster passive until `shoal promote`, so that it can run beside the original'],
   ['--replace', 'take over from the cluster that made the backup, including its DNS records'],

@@ -3,6 +3,7 @@
 import { controlRoutes } from '../../control/routes.ts'
 import { cutOffWarning } from '../../objects/volumes/fencing.ts'
 import type { ListedVolume } from '../../copies/api.ts'
+import { inProjectTerms } from '../../deploy/project-words.ts'
 import { confirmed, yesFlag } from '../confirming.ts'
 import { requestRefused } from '../errors.ts'
 import { pollUntil } from '../polling.ts'
@@ -11,20 +12,26 @@ import { table } from '../table.ts'
 import { askDaemon } from '../target.ts'
 import { type CliContext, defineVerb, jsonFlag } from '../verb.ts'
 import { copyCell, sizeCell } from '../volume-words.ts'
-import { checkClaim } from './replacing/following.ts'
+import { checkClaim, volumeNaming } from './replacing/following.ts'
 import { describeSetAside, peerWords } from './replacing/words.ts'
 
 const remakeWaitMs = 30_000
 const pollMs = 500
 
+const areOfProjects = (volumes: readonly ListedVolume[]): boolean =>
+  volumes.length > 0 && volumes.every(({ isOfProject }) => isOfProject === true)
+
+const about = (volume: ListedVolume, line: string): string => (areOfProjects([volume]) ? inProjectTerms(line) : line)
+
 /** The list in words. */
 export function describeVolumes(volumes: readonly ListedVolume[]): readonly string[] {
-  if (volumes.length === 0) return ['There are no claims.']
+  if (volumes.length === 0) return ['There are no volumes.']
   const rows = volumes.map((one) => [
     one.claim, one.phase, one.size, one.storageClass || '-', one.peer === '' ? '-' : peerWords(one.peer, one.peerState),
     one.pods.map((pod) => pod.name).join(',') || '-', one.age, sizeCell(one.sizeBytes), one.peer === '' ? '-' : copyCell(one.copy),
   ])
-  return table([['CLAIM', 'STATUS', 'SIZE', 'CLASS', 'PEER', 'USED BY', 'AGE', 'ON DISK', 'COPY'], ...rows])
+  const title = areOfProjects(volumes) ? 'VOLUME' : 'CLAIM'
+  return table([[title, 'STATUS', 'SIZE', 'CLASS', 'PEER', 'USED BY', 'AGE', 'ON DISK', 'COPY'], ...rows])
 }
 
 /** What is lost when the volume is given up. */
@@ -38,7 +45,7 @@ export function describeLoss(volume: ListedVolume): readonly string[] {
     `${volume.claim}: ${volume.size} of class ${volume.storageClass || '-'}, made ${volume.age} ago, on the node ${peerWords(volume.peer, volume.peerState)}; used by ${users || 'no Pod'}.`,
     `If you abandon it, its Pods lose all of its data. The claim is recreated empty on another node.`,
     volume.copy?.ageMs === undefined ? fate : copied,
-  ]
+  ].map((line) => about(volume, line))
 }
 
 /** A daemon of an earlier version sets nothing aside. */
@@ -57,19 +64,22 @@ function remade(context: CliContext, flags: TargetFlags, before: ListedVolume): 
 
 export const volumeListVerb = defineVerb({
   usage: 'volume list',
-  summary: 'list claims and the nodes that store their data',
+  summary: 'list volumes and the nodes that store their data',
   flags: [jsonFlag, ...targetFlags],
   examples: ['shoal volume list'],
   run: async (context, _args, flags) => {
     const { volumes, setAside = [] } = await listOf(context, flags)
-    for (const line of flags.json === true ? [JSON.stringify(volumes, null, 2)] : [...describeVolumes(volumes), ...describeSetAside(setAside)]) context.out(line)
+    const json = JSON.stringify(volumes.map((one) => ({ ...one, isOfProject: undefined })), null, 2)
+    const lines = [...describeVolumes(volumes), ...describeSetAside(setAside, areOfProjects(volumes))]
+    for (const line of flags.json === true ? [json] : lines) context.out(line)
     return 0
   },
 })
 
 export const volumeAbandonVerb = defineVerb({
-  usage: 'volume abandon <claim>',
-  summary: "give up a claim's data on a permanently lost node, and recreate the claim empty",
+  usage: 'volume abandon <volume>',
+  summary: "give up a volume's data on a permanently lost node, and recreate the volume empty",
+  details: volumeNaming,
   changes: true,
   flags: [yesFlag, ['--force', 'abandon the data even if its node is running'], ...targetFlags],
   examples: ['shoal volume abandon default/data-counter-1'],
@@ -79,7 +89,7 @@ export const volumeAbandonVerb = defineVerb({
     // Whatever is wrong with it, the daemon says.
     if (volume !== undefined && volume.peer !== '' && (volume.peerState !== 'alive' || flags.force === true)) {
       for (const line of describeLoss(volume)) context.out(line)
-      if (volume.peerState !== 'alive') context.err(cutOffWarning(volume.peer))
+      if (volume.peerState !== 'alive') context.err(about(volume, cutOffWarning(volume.peer)))
       if (!(await confirmed(flags, 'volume abandon', claim))) {
         context.out('Nothing was done.')
         return 1
@@ -87,10 +97,11 @@ export const volumeAbandonVerb = defineVerb({
     }
     const request = controlRoutes.abandonVolume.request({ body: { claim, force: flags.force === true } })
     await askDaemon(context, flags, request)
-    if (volume === undefined) throw requestRefused.make({ message: `the claim ${claim} was only just created` })
-    context.out((await remade(context, flags, volume))
+    if (volume === undefined) throw requestRefused.make({ message: `${claim} was only just created` })
+    const users = volume.pods.map((pod) => `${pod.name} on ${pod.node || 'no node'}`).join(', ')
+    context.out(about(volume, (await remade(context, flags, volume))
       ? `${claim} is recreated, and gets an empty volume where its Pod runs.`
-      : `${claim} is abandoned, and will be recreated when no Pod uses it: ${volume.pods.map((pod) => `${pod.name} on ${pod.node || 'no node'}`).join(', ')}.`)
+      : `${claim} is abandoned, and will be recreated when no Pod uses it: ${users}.`))
     return 0
   },
 })

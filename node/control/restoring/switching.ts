@@ -53,7 +53,7 @@ async function hold(session: Session): Promise<string | undefined> {
     for (const { metadata, spec } of left) {
       const { name = '', deletionTimestamp } = metadata
       const graceMs = (spec?.terminationGracePeriodSeconds ?? 0) * 1000
-      if (clock.bootMs() - startMs > graceMs + stopMs) return `its Pod ${name} on ${spec?.nodeName} does not stop`
+      if (clock.bootMs() - startMs > graceMs + stopMs) return `its container ${name} on ${spec?.nodeName} does not stop`
       if (deletionTimestamp === undefined)
         await client.resource(pods).delete(name, namespace).catch(ifNotFound(undefined))
     }

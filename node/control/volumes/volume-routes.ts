@@ -10,6 +10,7 @@ import { controllerOf } from '../../objects/pods/owners.ts'
 import { isUnreachable } from '../../objects/pods/tolerations.ts'
 import { ageCell } from '../../objects/times.ts'
 import { abandonVolume } from '../../objects/volumes/annotations.ts'
+import { isOfProject } from '../../objects/pods/projects.ts'
 import { claimKeysOf } from '../../objects/volumes/claims.ts'
 import { isOwnVolume } from '../../objects/volumes/classes.ts'
 import { ageWords, lastCopiesAt, type ListedVolume, moving, setAsideAt, type SetAsideSummary } from '../../copies/api.ts'
@@ -42,6 +43,7 @@ export function summaryOf(claim: PersistentVolumeClaim, volume: PersistentVolume
   const status = volume === undefined || !isOwnVolume(volume) ? undefined : volumeStatusOf(volume, nodes, nowMs)
   return {
     ...(status === undefined ? {} : { sizeBytes: status.sizeBytes, copy: status.copy }),
+    ...(isOfProject(claim) ? { isOfProject: true } : {}),
     claim: key, uid, phase: claim.metadata.deletionTimestamp === undefined ? claim.status?.phase ?? 'Pending' : 'Terminating',
     volume: volume?.metadata.name ?? '', size: (volume?.spec?.capacity ?? claim.spec?.resources?.requests)?.['storage'] ?? '', storageClass: classNameOf(claim),
     reclaimPolicy: volume?.spec?.persistentVolumeReclaimPolicy ?? '', age: ageCell(creationTimestamp, nowMs),

@@ -4,7 +4,7 @@ import { defineError } from '../../base/errors.ts'
 export const historyUnreadable = defineError<{ readonly namespace: string; readonly object: string }>({
   code: 'SHOAL_HISTORY_UNREADABLE',
   message: ({ namespace, object }) =>
-    `${object} in the namespace ${namespace} is damaged, or was written by a newer version of Shoal`,
+    `${object} in the project ${namespace} is damaged, or was written by a newer version of Shoal`,
   remedy: 'Use the version of `shoal` that last deployed the project, or delete the object and lose that history.',
 })
 

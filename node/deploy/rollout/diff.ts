@@ -3,7 +3,7 @@
 import { podSpecOf } from '../convert/live.ts'
 import { wholeFolder } from '../convert/storage/pod-volumes.ts'
 import type { ProjectObject } from '../convert/types.ts'
-import { keyOf, serviceOf } from './kinds.ts'
+import { isVolume, keyOf, serviceOf } from './kinds.ts'
 import { contentOf, type Plan } from './plan.ts'
 
 /** Values as JSON, by their paths. */
@@ -73,13 +73,15 @@ function fieldLines(before: Fields, after: Fields): readonly string[] {
   })
 }
 
+const titleOf = (object: ProjectObject): string => (isVolume(object) ? `volume/${object.metadata.name}` : keyOf(object))
+
 /** The key of an object, with what it runs or opens. */
 function headline(object: ProjectObject): string {
   const facts = podSpecOf(object)?.containers.map(({ image }) => image) ?? []
   if (object.kind === 'Ingress') facts.push(...(object.spec?.rules ?? []).map(({ host }) => host))
   if (object.kind === 'Service' && ['LoadBalancer', 'NodePort'].includes(object.spec?.type ?? ''))
     facts.push(...(object.spec?.ports ?? []).map(({ port }) => `publishes port ${port}`))
-  return facts.length === 0 ? keyOf(object) : `${keyOf(object)} (${facts.join(', ')})`
+  return facts.length === 0 ? titleOf(object) : `${titleOf(object)} (${facts.join(', ')})`
 }
 
 /**
@@ -99,7 +101,7 @@ export function diffLines(
     // New Secrets and ConfigMaps show as the variables and files of their workloads.
     if (isFiles(object)) return present === undefined ? [] : [`~ ${key}`]
     if (present === undefined) return [`+ ${headline(object)}`]
-    const title = object.kind === 'Job' ? `~ ${key} (runs again)` : `~ ${key}`
+    const title = object.kind === 'Job' ? `~ ${key} (runs again)` : `~ ${titleOf(object)}`
     const next = rehearsed.get(key)
     if (next === undefined) return [`${title} (replaced)`]
     return [title, ...fieldLines(fieldsOf(present, present, live), fieldsOf(next, object, [...writes, ...live]))]

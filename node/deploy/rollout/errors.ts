@@ -1,5 +1,6 @@
 // What can go wrong between a converted project and its running Pods.
 import { defineError } from '../../base/errors.ts'
+import { inProjectTerms } from '../project-words.ts'
 
 export const namespaceTaken = defineError<{ readonly namespace: string; readonly labels: string }>({
   code: 'SHOAL_NAMESPACE_TAKEN',
@@ -12,20 +13,20 @@ export const namespaceTaken = defineError<{ readonly namespace: string; readonly
 /** A deployment would give a clone the hosts and host folders of production. */
 export const namespaceIsolated = defineError<{ readonly namespace: string }>({
   code: 'SHOAL_NAMESPACE_ISOLATED',
-  message: ({ namespace }) => `the namespace ${namespace} is isolated: it has a clone from \`shoal restore --as\``,
+  message: ({ namespace }) => `the project ${namespace} is an isolated clone from \`shoal restore --as\``,
   remedy: 'Choose another name with --project-name, or delete the clone with `kubectl delete namespace`.',
 })
 
 export const namespaceEnding = defineError<{ readonly namespace: string }>({
   code: 'SHOAL_NAMESPACE_ENDING',
-  message: ({ namespace }) => `the namespace ${namespace} is being deleted`,
+  message: ({ namespace }) => `the project ${namespace} is being deleted`,
   remedy: 'Deploy again when it is gone. `shoal why namespace/NAME` shows what blocks the deletion.',
 })
 
 export const objectsTaken = defineError<{ readonly namespace: string; readonly objects: readonly string[] }>({
   code: 'SHOAL_OBJECTS_TAKEN',
   message: ({ namespace, objects }) =>
-    `the project would overwrite objects that it does not own in the namespace ${namespace}: ${objects.join(', ')}`,
+    `${namespace} would overwrite objects that it does not own: ${objects.join(', ')}`,
   remedy: 'Delete these objects, or rename the service or volume in the project. Nothing was changed.',
 })
 
@@ -37,7 +38,7 @@ export const objectRefused = defineError<{ readonly object: string; readonly rea
 
 export const objectStays = defineError<{ readonly namespace: string; readonly object: string }>({
   code: 'SHOAL_OBJECT_STAYS',
-  message: ({ namespace, object }) => `${object} in the namespace ${namespace} is still being deleted`,
+  message: ({ namespace, object }) => `${object} in the project ${namespace} is still being deleted`,
   remedy: 'Run the command again when it is gone. `shoal why namespace/NAME` shows what blocks the deletion.',
 })
 
@@ -122,7 +123,8 @@ export const hostTaken = defineError<{ readonly text: string }>({
 
 export const successorBlocked = defineError<{ readonly service: string; readonly reason: string }>({
   code: 'SHOAL_SUCCESSOR_BLOCKED',
-  message: ({ service, reason }) => `nothing was stopped, because the new Pod of ${service} could not start: ${reason}`,
+  message: ({ service, reason }) =>
+    `nothing was stopped, because the new container of ${service} could not start: ${inProjectTerms(reason)}`,
   remedy:
     'Fix the cause and try again: free disk space or memory, uncordon the node, raise the quota, or correct the image. To skip this check, run `shoal stop SERVICE` first.',
 })

@@ -33,7 +33,7 @@ const isName = (text = ''): boolean => text !== '' && dnsLabel(text).length === 
 export function checkProjectFlags(source: string, flags: ProjectFlags, others: readonly string[]): void {
   // An unset variable in a script must not turn the command into a restore over production.
   if (flags.as !== undefined && !isName(flags.as))
-    throw badArgument.make({ argument: `--as ${flags.as}`, expected: 'a name for a namespace, such as shop-test' })
+    throw badArgument.make({ argument: `--as ${flags.as}`, expected: 'a name for a project, such as shop-test' })
   const [argument, second = others[0]] = givenFlags(flags, ['as', 'replaceData'])
   if (source === '-' && (argument ?? flags.at) !== undefined)
     throw badArgument.make({ argument: argument ?? '--at', expected: 'a folder or bucket, not a pipe' })

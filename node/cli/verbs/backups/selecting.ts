@@ -25,7 +25,7 @@ export const selectionFlags = [
   ['--no-host-folders', 'leave out the host folders that the policy includes'],
   [
     '--exclude <pattern>',
-    'with --volumes: leave out NAMESPACE/CLAIM[/PATH], /HOST/PATH, or a name such as *.tmp; repeatable',
+    'with --volumes: leave out PROJECT/VOLUME[/PATH], /HOST/PATH, or a name such as *.tmp; repeatable',
     'repeatable',
   ],
   ['--no-exclude', 'remove the exclusions of the policy; --exclude replaces them'],

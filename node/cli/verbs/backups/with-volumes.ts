@@ -45,7 +45,7 @@ export function describeWithVolumes(
     ...(images === 0 ? [] : [`  with ${imagesText(images)}`]),
     ...imageLacks.map((lack) => `  WITHOUT ${lack}`),
     ...(volumes.length + lacks.length === 0 && uncovered === undefined
-      ? ['No claim has a volume of local-path, so there is no data to save.']
+      ? ['No volume is of the class local-path, so there is no data to save.']
       : []),
     missing.length === 0
       ? 'Any cluster can restore it with the passphrase.'

@@ -32,7 +32,7 @@ describe('cli / verbs / volume', () => {
       'default/new         Pending   1Gi    local-path   -               -         5s    -         -',
     ])
     volumes = []
-    deepEqual((await command.ask('volume', 'list')).out, ['There are no claims.'])
+    deepEqual((await command.ask('volume', 'list')).out, ['There are no volumes.'])
   })
 
   it('abandon says what is lost, and waits for the new claim', async () => {
