@@ -82,3 +82,6 @@ export const healthLevel = 13
 
 /** Every peer that may run the backup schedule knows its time of day and its retention, and backs up on request. */
 export const backupPolicyLevel = 13
+
+/** Every member keeps a project's users within the `allow` that an administrator has fixed. */
+export const fixedAllowLevel = 13

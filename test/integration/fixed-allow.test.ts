@@ -8,6 +8,7 @@ import { ingresses, services } from '../../node/client/resource-types.ts'
 import type { JsonObject } from '../../node/objects/json.ts'
 import { allowlistAnnotation } from '../../node/objects/services/allowed-clients.ts'
 import { highestLevel } from '../../node/peer/limits.ts'
+import { fixedAllowLevel } from '../../protocol/base/levels.ts'
 import { bearing } from '../support/identity/team.ts'
 import { DeployBench } from '../support/projects/deploy-bench.ts'
 import { Users } from './guards/benches/users.ts'
@@ -147,6 +148,25 @@ describe('a fixed allow', function () {
     const path = `/api/v1/namespaces/${project.namespace}/pods`
     for (const transport of [project.api.controllersTransport(), project.api.transport()])
       match(String(await transport.send({ method: 'POST', path, body }).catch((error: unknown) => error)), refused)
+  })
+
+  it("follows an administrator's deployments and rollbacks, and forgets what they have closed", async () => {
+    await deploy('all')
+    await addUser()
+    await grant('port=9090')
+    await deploy(office, 'one', 9090)
+    deepEqual((await grant()).match(/allow=.*/g), [`allow=9090=${office}`, `allow=${host()}/=${office}`])
+    match(await asUser('rollback'), refused)
+    await users.shoal('rollback')
+    deepEqual((await grant()).match(/allow=.*/g), ['allow=8080=all', `allow=9090=${office}`, `allow=${host()}/=all`])
+  })
+
+  it('warns while a node would not enforce it', async () => {
+    await deploy(office)
+    project.api.featureLevel = fixedAllowLevel - 1
+    match(await addUser(), /holds only once all nodes run this release/)
+    project.api.featureLevel = fixedAllowLevel
+    doesNotMatch((await users.run('grant', [project.namespace, 'allow=1=site'])).err.join(), /holds only/)
   })
 
   it("a user's own allow is not fixed", async () => {

@@ -25,6 +25,7 @@ import { dataPathsOf } from '../../objects/volumes/data-paths.ts'
 import { keepCompiledCode } from '../../platform/linked/kept-code.ts'
 import { ensureAccount } from '../acme/account.ts'
 import { badArgument } from '../errors.ts'
+import { fixAllow } from '../team/fixed-allow.ts'
 import type { CliContext } from '../verb.ts'
 import { adviceText, fetchAdvice } from '../why/advice.ts'
 import { addressesOf, notesOf } from './addresses.ts'
@@ -141,6 +142,7 @@ async function rollOutAndReport(
   const { namespace } = conversion
   const deps = { ...deployDeps(context, connection, signal), history: recorder(conversion, remarks) }
   const deployed = await deploy(conversion, deps, deploying)
+  await fixAllow(context, client, namespace)
   const entrances = await readEntrances(connection, conversion, live, signal)
   const subject = services === undefined ? namespace : `${namespace} (${services.join(', ')})`
   say(`${subject} ${deployed.hasChanged ? 'is deployed' : 'is up to date'}`)

@@ -10,6 +10,7 @@ import { originText, type RevisionSummary, shortImage } from '../../objects/pods
 import { badArgument } from '../errors.ts'
 import { plainLine } from '../pod-words.ts'
 import { table } from '../table.ts'
+import { fixAllow } from '../team/fixed-allow.ts'
 import type { CliContext, JsonFlag } from '../verb.ts'
 import { lostHostWarnings } from './concerns.ts'
 import { withConnection } from './connection.ts'
@@ -75,6 +76,7 @@ export function runRollback(context: CliContext, argument: string | undefined, f
     const { revision, conversion, hasChanged, unwell } = await untilInterrupted(connection, (signal) =>
       rollBack(namespace, deployDeps(context, connection, signal), { ...options, onPlanned }),
     )
+    await fixAllow(context, connection.client, namespace)
     const left = new Set(conversion.objects.map(keyOf))
     for (const warning of lostAnnotations(live.filter((object) => !left.has(keyOf(object))))) context.err(warning)
     if (unwell.length > 0) throw servicesUnwell.make({ services: unwell })

@@ -47,6 +47,7 @@ export const notifyVerbs: readonly Verb[] = [
     usage: 'notify remove <name>',
     summary: 'remove a receiver',
     changes: true,
+    destroys: true,
     flags: clusterFlags,
     examples: ['shoal notify remove ntfy'],
     run: usingClient(async (call) => (await commands()).remove(call)),

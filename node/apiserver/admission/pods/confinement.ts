@@ -1,6 +1,6 @@
 // Keeps a confined project within its namespace and its grants. As in Pod Security admission the namespace decides, not
 // the user, because controllers create the Pods. Workloads are refused too, so a deployment fails before it changes any.
-import { grantsLevel } from '../../../../protocol/base/levels.ts'
+import { fixedAllowLevel, grantsLevel } from '../../../../protocol/base/levels.ts'
 import { shellWord } from '../../../base/findings/shell-word.ts'
 import { isAdministrator } from '../../../identity/rbac.ts'
 import { controllersUser } from '../../../identity/users.ts'
@@ -94,7 +94,7 @@ export const allowSetting: AdmissionPlugin = {
   name: 'AllowSetting',
   handles: (request) => grantsSetting.handles(request),
   admit: async (request, world) => {
-    if (world.featureLevel() >= grantsLevel && has(request.object, 'metadata', 'annotations', fixedAllowAnnotation))
+    if (world.featureLevel() >= fixedAllowLevel && has(request.object, 'metadata', 'annotations', fixedAllowAnnotation))
       (await import('./fixed-allow.ts')).checkAllowSetting(request)
     return request.object
   },

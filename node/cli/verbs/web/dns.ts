@@ -48,6 +48,7 @@ export const dnsVerbs: readonly Verb[] = [
     usage: 'dns unassign <host>',
     summary: 'remove the reservation of a host or wildcard',
     changes: true,
+    destroys: true,
     flags: clusterFlags,
     examples: ["shoal dns unassign '*.example.org'"],
     run: usingClient(async (call) => (await commands()).unassign(call)),

@@ -159,7 +159,7 @@ describe('cli / remote / selection', () => {
     installDaemon()
     exportKubeconfig(far)
     const ofApi = ['undeploy', 'user revoke', 'acme remove', 'dns remove', 'oidc remove', 'audit off']
-    for (const name of [...ofApi, 'undo', 'restore', 'volume revert', 'peer remove']) {
+    for (const name of [...ofApi, 'notify remove', 'dns unassign', 'undo', 'restore', 'volume revert', 'peer remove']) {
       deepEqual(await select(name, '1'), { context: 'test' }, name)
       deepEqual(await select(name, '2'), { dataDir: daemon() }, name)
       for (const answer of ['', 'yes']) await rejects(select(name, answer), clusterNotChosen.is)
