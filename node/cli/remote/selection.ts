@@ -3,6 +3,7 @@
 // the code that connects (../target.ts, ../kube-client.ts) only chooses between ways to the same cluster.
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
+import { createInterface } from 'node:readline/promises'
 import { shellWord } from '../../base/findings/shell-word.ts'
 import { failureCode } from '../../platform/failures.ts'
 import { yesFlag } from '../confirming.ts'
@@ -115,7 +116,6 @@ const isTyped = ({ isWatched }: CliContext, flags: SelectingFlags): boolean =>
 async function askWhich({ err }: CliContext, candidates: readonly Candidate[]): Promise<Candidate> {
   err('Which cluster do you want to change?')
   for (const [at, one] of candidates.entries()) err(`  ${at + 1}  ${one.description}, as with ${flagText(one)}`)
-  const { createInterface } = await import('node:readline/promises')
   const terminal = createInterface({ input: process.stdin, output: process.stderr })
   try {
     const answer = await terminal.question('Type 1 or 2: ').catch((error: unknown) => {
