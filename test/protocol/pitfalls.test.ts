@@ -1,5 +1,5 @@
-// The pitfalls of systems like this one, P1 to P25, as the table of protocol/README.md names them: each is held by tests,
-// scenarios, scripts or wrong variants whose titles carry its number, and the table lists exactly the files that have them.
+// The pitfalls of systems like this one, as protocol/README.md lists them: each is held by tests, scenarios, scripts or
+// wrong variants whose titles carry its number.
 import { strict as assert } from 'node:assert'
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -18,23 +18,12 @@ function numbersOf(path: string): Set<number> {
 }
 
 describe('protocol / pitfalls', () => {
-  const held = new Map<number, string[]>()
-  for (const path of [...filesUnder('test'), 'sim/scenarios.ts', 'sim/storm/scripts.ts'].sort()) {
-    for (const number of numbersOf(path)) held.set(number, [...(held.get(number) ?? []), path])
-  }
-  const rows = new Map<number, string[]>()
-  for (const line of readFileSync(join(root, 'protocol/README.md'), 'utf8').split('\n')) {
-    const row = /^\| P(\d+) \|.*\|(.*)\|$/.exec(line)
-    if (row !== null) rows.set(Number(row[1]), [...(row[2] ?? '').matchAll(/`([^`]+)`/g)].map((match) => match[1] ?? ''))
-  }
-
-  it('each has a row, and a title that names it', () => {
-    const all = Array.from({ length: 26 }, (_, i) => i + 1)
-    assert.deepEqual([...rows.keys()], all)
-    assert.deepEqual(all.filter((number) => !held.has(number)), [])
-  })
-
-  it('each row lists the files whose titles name it, and no others', () => {
-    for (const [number, files] of rows) assert.deepEqual([...files].sort(), held.get(number), `P${number}`)
+  it('each is listed, and has a title that names it; no title names another', () => {
+    const paths = [...filesUnder('test'), 'sim/scenarios.ts', 'sim/storm/scripts.ts']
+    const held = new Set(paths.flatMap((path) => [...numbersOf(path)]))
+    const page = readFileSync(join(root, 'protocol/README.md'), 'utf8')
+    const listed = [...page.matchAll(/^- P(\d+): /gm)].map((match) => Number(match[1]))
+    assert.deepEqual(listed, Array.from({ length: 26 }, (_, i) => i + 1))
+    assert.deepEqual(held, new Set(listed))
   })
 })

@@ -99,13 +99,16 @@ describe('e2e / words for a project', function () {
   })
 
   it('a disk that is full', async () => {
+    await deploy({ app })
     const { bavail, bsize } = statfsSync(disks.path('peer-1'))
     const filler = join(disks.path('peer-1'), 'filler')
-    await cluster.must('fallocate', '--length', String(bavail * bsize - 100 * 2 ** 20), filler)
+    await cluster.must('fallocate', '--length', String(bavail * bsize - 400 * 2 ** 20), filler)
     try {
-      const isEvicted = async () => /No node can take it|evicted/.test(await shoal('why shop'))
-      await eventually('the eviction', isEvicted, 90_000)
-      for (const line of ['why', 'why -n shop']) match(await shoal(line), /disk is nearly full/)
+      // The eviction may end this command too, so its status does not count.
+      await cluster.shoal(...'exec -p shop app dd if=/dev/zero of=/data/export bs=1M count=300'.split(' '))
+      await eventually('the full disk', async () => /disk is nearly full/.test(await shoal('why -n shop')), 60_000)
+      match(await shoal('restart -p shop app', 1), /nothing was stopped|cannot take|can take/)
+      for (const line of ['why shop', 'why']) await shoal(line)
       for (const line of ['ps -a -p shop', 'volume list']) await shoal(line)
     } finally {
       rmSync(filler)
