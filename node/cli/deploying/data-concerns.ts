@@ -3,6 +3,8 @@
 import { mountsOf } from '../../deploy/convert/live.ts'
 import { importsIn, onImportedVolumes } from '../../deploy/convert/storage/imports.ts'
 import type { Conversion, ProjectObject } from '../../deploy/convert/types.ts'
+import { warningLines } from '../../deploy/databases/checking.ts'
+import type { DatabaseFinding } from '../../deploy/databases/findings.ts'
 import { storageChanges } from '../../deploy/history/plan.ts'
 import { isVolume, isWorkload, keyOf } from '../../deploy/rollout/kinds.ts'
 import { type Earlier, unusedVolumes } from '../../deploy/rollout/plan.ts'
@@ -45,3 +47,9 @@ export function dataConcerns(
   const lines = [...changes].map((change) => `warning: ${change}`)
   return [{ lines: [...lines, advice], asks: 'people' }]
 }
+
+/** Where the harm is certain and the deployment was not refused, a flag has answered the question already. */
+export const databaseConcern = (finding: DatabaseFinding): Concern => ({
+  lines: warningLines(finding),
+  asks: finding.harm === 'likely' ? 'people' : 'nobody',
+})

@@ -8,6 +8,8 @@ import { podSpecOf } from '../../deploy/convert/live.ts'
 import { selectServices, withDependencies, withFollowed } from '../../deploy/convert/selection.ts'
 import { importsIn } from '../../deploy/convert/storage/imports.ts'
 import type { Conversion, ConvertOptions, ProjectObject } from '../../deploy/convert/types.ts'
+import { examineDatabases, refuseCertainHarm } from '../../deploy/databases/checking.ts'
+import { databaseFindings } from '../../deploy/databases/findings.ts'
 import { recorder } from '../../deploy/history/recording.ts'
 import { readRecord } from '../../deploy/history/store.ts'
 import { findBuilders, namesRemoteDocker } from '../../deploy/images/builder.ts'
@@ -32,7 +34,7 @@ import { addressesOf, notesOf } from './addresses.ts'
 import { comeBackWarnings, isOlderCluster, lacksDockerDefaults } from './checks.ts'
 import { concernsOf, mayGoOn } from './concerns.ts'
 import { type Connection, withConnection } from './connection.ts'
-import { dataConcerns } from './data-concerns.ts'
+import { databaseConcern, dataConcerns } from './data-concerns.ts'
 import { readEntrances } from './entrances.ts'
 import type { DeployFlags } from './flags.ts'
 import { guessedPortNotes } from './guessed-ports.ts'
@@ -197,6 +199,8 @@ async function deployTo(run: Run, connection: Connection, draft: Conversion): Pr
   await checkHosts(connection, unbuilt)
   checkAnnotations(unbuilt, live)
   checkWriters(whole, unbuilt, live)
+  const checksDatabases = flags.databaseCheck !== false && !isDiff
+  if (checksDatabases) refuseCertainHarm(databaseFindings(unbuilt.objects, live))
   const { source: last } = await readRecord({ client, namespace })
   const concerns = concernsOf({ ...run, draft, conversion: unbuilt, live, last, source: run.remarks.source })
   if (!(await mayGoOn(context, flags, concerns, 'deploy', namespace))) return 1
@@ -210,8 +214,12 @@ async function deployTo(run: Run, connection: Connection, draft: Conversion): Pr
     const conversion = selectServices(final, selected, live)
     warn(context, conversion, unbuilt)
     await warnOfOlderNodes(context, connection, final)
-    // Only now are the volumes known that images declare.
-    const aboutData = dataConcerns(conversion, live, await readUnfinished({ client, namespace }))
+    // Only now are the versions of images known, and the volumes that they declare.
+    const lookup = { transport: client.transport, namespace, signal }
+    const findings = await examineDatabases(lookup, conversion.objects, live)
+    if (checksDatabases) refuseCertainHarm(findings)
+    const unfinished = await readUnfinished({ client, namespace })
+    const aboutData = [...dataConcerns(conversion, live, unfinished), ...findings.map(databaseConcern)]
     if (!(await mayGoOn(context, flags, aboutData, 'deploy', namespace))) return 1
     if (isDiff) return printDiff(run, connection, conversion)
     const remarks = recordedRemarks(run, conversion, live, last)

@@ -25,6 +25,7 @@ export const fileFlags = [
 ] as const
 
 const timeoutFlag = ['--timeout <seconds>', 'how long to wait for a service to become ready (default: 300)'] as const
+const databaseFlag = ['--no-database-check', "continue even if a database's version cannot open its data"] as const
 
 /** The flags by which a command finds a deployed project and its cluster. */
 export const projectFlags = [projectNameFlag, ...fileFlags, ...clusterFlags] as const
@@ -59,6 +60,7 @@ export const deployFlags = [
   ['--no-deps', 'deploy only the named services, without their Jobs or missing dependencies'],
   timeoutFlag,
   ['--no-rollback', 'do not roll back if the deployment fails'],
+  databaseFlag,
   ['--verbose', 'show the build output'],
   [
     '--yes',
@@ -84,6 +86,7 @@ export const rollbackFlags = [
   ['--no-jobs', 'do not run the Jobs of that revision that write to volumes'],
   timeoutFlag,
   ['--yes', 'continue even if that revision mounts different volumes'],
+  databaseFlag,
   ...projectFlags,
 ] as const
 /** Their values. */

@@ -18,15 +18,16 @@ import type { ProjectFlags, RollbackFlags } from './flags.ts'
 import { projectNamespace } from './project-name.ts'
 import { deployDeps, timeoutMsOf, untilInterrupted } from './watching.ts'
 
-/** The images that differ from those of the revision before. */
-function changesOf({ images }: RevisionSummary, previous: RevisionSummary | undefined): string {
+/** The images, variables and secrets that differ from those of the revision before. */
+function changesOf({ images, changedSettings = {} }: RevisionSummary, previous: RevisionSummary | undefined): string {
   const changed = Object.entries(images).filter(([service, image]) => previous?.images[service] !== image)
   const removed = Object.keys(previous?.images ?? {}).filter((service) => !Object.hasOwn(images, service))
   const changes = [
     ...changed.map(([service, image]) => `${service}=${shortImage(image)}`),
     ...removed.map((service) => `${service} removed`),
   ]
-  return changes.join(', ') || 'configuration'
+  const settings = Object.entries(changedSettings).map(([service, names]) => `${service}: ${names.join(', ')}`)
+  return (changes.join(', ') || 'configuration') + (settings.length === 0 ? '' : ` (${settings.join('; ')})`)
 }
 
 function historyTable(revisions: readonly RevisionSummary[]): readonly string[] {
@@ -67,6 +68,7 @@ export function runRollback(context: CliContext, argument: string | undefined, f
     timeoutMs: timeoutMsOf(flags),
     runsJobs: flags.jobs !== false,
     acceptsOtherData: flags.yes === true,
+    checksDatabases: flags.databaseCheck !== false,
   }
   return withConnection(context, flags, async (connection) => {
     const live = await readDeployed(connection.client, namespace)

@@ -10,6 +10,7 @@ import { objectRefused } from '../rollout/errors.ts'
 import { isWorkload } from '../rollout/kinds.ts'
 import { asJson } from '../rollout/plan.ts'
 import type { Session } from '../rollout/session.ts'
+import { changedSettings } from '../rollout/settings.ts'
 import { maxRevisions } from './limits.ts'
 import { factsOf, hasDrifted, type Revision, revisionOf, revisionOfLive } from './revisions.ts'
 import { pruneRevisions, readRecord, readRevision, writeRecord, writeRevision } from './store.ts'
@@ -30,7 +31,7 @@ async function append(
   session: Session,
   record: ProjectRecord,
   revision: Revision,
-  remarks: Remarks & Pick<RevisionSummary, 'user' | 'time'>,
+  remarks: Remarks & Pick<RevisionSummary, 'user' | 'time' | 'changedSettings'>,
 ): Promise<void> {
   const number = (record.revisions.at(-1)?.number ?? 0) + 1
   const revisions = [...record.revisions, { number, ...remarks, ...factsOf(revision) }].slice(-maxRevisions)
@@ -72,7 +73,9 @@ export function recorder(deployed: Conversion | Revision, remarks: Remarks): Rec
     const { source = record.source } = remarks
     if (previous === undefined || last?.digest !== factsOf(revision).digest) {
       const time = timestamp(session.clock.wallMs())
-      await append(session, record, revision, { ...remarks, user: await userOf(session), time })
+      const changed = changedSettings(previous?.objects ?? [], revision.objects, [...deployed.objects, ...live])
+      const settings = Object.keys(changed).length > 0 && { changedSettings: changed }
+      await append(session, record, revision, { ...remarks, ...settings, user: await userOf(session), time })
     } else if (!isEqual(asJson(source), asJson(record.source))) {
       await writeRecord(session, { ...record, source })
     }

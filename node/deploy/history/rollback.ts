@@ -2,12 +2,14 @@
 // it takes the project's lock, goes back if it fails, and adds a revision.
 import type { RevisionSummary } from '../../objects/pods/project-record.ts'
 import type { Conversion, ProjectObject } from '../convert/types.ts'
+import { examineDatabases, refuseCertainHarm, warningLines } from '../databases/checking.ts'
 import { checkAnnotations } from '../rollout/annotations.ts'
 import { type DeployDeps, type Deployed, deployUnderLock, underLock } from '../rollout/deploy.ts'
 import { keyOf, projectOf, serviceOf } from '../rollout/kinds.ts'
 import { checkHosts } from '../rollout/other-projects.ts'
 import { readObjects } from '../rollout/reading.ts'
 import type { Session } from '../rollout/session.ts'
+import { changedSettings } from '../rollout/settings.ts'
 import { checkOtherDatabases } from '../rollout/single-writer.ts'
 import { deployedProject } from '../rollout/undeploy.ts'
 import { readUnfinished } from '../rollout/unfinished.ts'
@@ -26,6 +28,8 @@ export interface RollbackOptions {
   readonly runsJobs?: boolean
   /** Whether the revision may mount other volumes than those that the services write now. */
   readonly acceptsOtherData?: boolean
+  /** False: a database may get a version that cannot open its data. */
+  readonly checksDatabases?: boolean
   /** Called when the checks have passed, before anything changes. */
   readonly onPlanned?: (conversion: Conversion) => void
 }
@@ -58,7 +62,7 @@ export async function rollBack(
   deps: DeployDeps,
   options: RollbackOptions = {},
 ): Promise<RolledBack> {
-  const { timeoutMs, runsJobs = true, acceptsOtherData = false } = options
+  const { timeoutMs, runsJobs = true, acceptsOtherData = false, checksDatabases = true } = options
   const project = await deployedProject(deps.client, namespace)
   return underLock(namespace, deps, async (session) => {
     const all = await readObjects(session)
@@ -72,6 +76,9 @@ export async function rollBack(
 
     const missing = needsOf(conversion.objects).filter((key) => !present.has(key))
     if (missing.length > 0) throw revisionIncomplete.make({ revision: number, missing })
+    const lookup = { transport: deps.client.transport, namespace, signal: deps.signal }
+    const findings = await examineDatabases(lookup, conversion.objects, live)
+    if (checksDatabases) refuseCertainHarm(findings)
     const changes = storageChanges(conversion, live)
     if (changes.length > 0 && !acceptsOtherData) throw revisionUsesOtherData.make({ revision: number, changes })
     checkAnnotations(conversion, live)
@@ -80,6 +87,9 @@ export async function rollBack(
     options.onPlanned?.(conversion)
 
     session.say(`rolling ${namespace} back to revision ${number}`)
+    for (const [service, names] of Object.entries(changedSettings(live, conversion.objects, live)))
+      session.say(`${service}: this changes ${names.join(', ')}`)
+    for (const line of findings.flatMap(warningLines)) session.say(line)
     for (const job of revision.objects.filter((object) => object.kind === 'Job' && !present.has(keyOf(object)))) {
       if (conversion.inactive.includes(serviceOf(job)))
         session.say(`${serviceOf(job)}: not run again; what later versions of it did to the data stays`)

@@ -88,6 +88,13 @@ function affinityOf(pod: PodSpec, service: string, volumes: VolumeAccess): Affin
   return { nodeAffinity: pod.affinity?.nodeAffinity, podAffinity: pod.affinity?.podAffinity ?? beside }
 }
 
+/** A command with the service's data also starts on a node whose disk is nearly full, so that it can delete files. */
+function tolerationsOf(pod: PodSpec): PodSpec['tolerations'] {
+  if (dataVolumes(pod).length === 0) return pod.tolerations
+  const fullDisk = { key: 'node.kubernetes.io/disk-pressure', operator: 'Exists', effect: 'NoSchedule' }
+  return [...(pod.tolerations ?? []), fullDisk]
+}
+
 /** The Job never runs its command a second time. */
 export function oneOffJob(object: WorkloadObject, oneOff: OneOff): Job {
   const service = serviceOf(object)
@@ -109,6 +116,7 @@ export function oneOffJob(object: WorkloadObject, oneOff: OneOff): Job {
     ),
     nodeSelector: without(pod.nodeSelector, (key) => key === stoppedKey),
     affinity: affinityOf(pod, service, oneOff.volumes),
+    tolerations: tolerationsOf(pod),
   }
   const template = {
     metadata: {

@@ -164,9 +164,9 @@ class Pinning {
     const deployed = deployedImage(service, this.#live)
     if (deployed?.config === undefined) return undefined
     const isSameRepository = repositoryOf(deployed.reference) === repositoryOf(name)
-    return isSameRepository
-      ? deployed.config
-      : { user: '', exposedPorts: [], stopSignal: '', volumes: deployed.config.volumes }
+    // Another tag is another version.
+    const { databaseVariables: _, ...settings } = deployed.config
+    return isSameRepository ? settings : { user: '', exposedPorts: [], stopSignal: '', volumes: settings.volumes }
   }
 
   #lookUp(query: ImageQuery): Promise<Resolution> {

@@ -58,7 +58,11 @@ const needsLogin = /unauthorized|authorization failed|denied|too ?many ?requests
 /** The name with a digest. The tag stays, for people to read. */
 export const withDigest = (name: string, digest: string): string => (name.includes('@') ? name : `${name}@${digest}`)
 
-async function askCluster(deps: ResolverDeps, lookup: Lookup): Promise<LookupAnswer | Failure> {
+/** What a question to the cluster needs. */
+export type LookupDeps = Pick<ResolverDeps, 'transport' | 'namespace' | 'signal'>
+
+/** What a peer knows about an image, or why none can be asked. */
+export async function askCluster(deps: LookupDeps, lookup: Lookup): Promise<LookupAnswer | Failure> {
   const path = `${imagesPath(deps.namespace)}/${lookupName}`
   try {
     for (;;) {

@@ -1,10 +1,10 @@
 // Describes what a deployment would change, for `shoal deploy --diff`. It shows no content of Secrets or files, and no
 // commands or annotations either, since variables from an env file may have gone into those. Pure.
 import { podSpecOf } from '../convert/live.ts'
-import { wholeFolder } from '../convert/storage/pod-volumes.ts'
 import type { ProjectObject } from '../convert/types.ts'
 import { isVolume, keyOf, serviceOf } from './kinds.ts'
 import { contentOf, type Plan } from './plan.ts'
+import { filesOf, variablesOf } from './settings.ts'
 
 /** Values as JSON, by their paths. */
 type Fields = ReadonlyMap<string, string>
@@ -30,27 +30,11 @@ function leavesOf(value: unknown, path: string): readonly (readonly [string, str
 
 /** The variables and files that a workload gets from the Secrets and ConfigMaps among `all`. */
 function contentsOf(object: ProjectObject, all: readonly ProjectObject[]): Fields {
-  const valueOf = (source: string, key: string): string => {
-    const found = all.find((each) => keyOf(each) === source)
-    if (found?.kind === 'ConfigMap') return found.data?.[key] ?? found.binaryData?.[key] ?? ''
-    return found?.kind === 'Secret' ? (found.data?.[key] ?? '') : source
-  }
-  const { containers = [], volumes = [] } = podSpecOf(object) ?? {}
-  const contents = new Map<string, string>()
-  for (const { name, valueFrom } of containers[0]?.env ?? []) {
-    const reference = valueFrom?.secretKeyRef
-    if (reference !== undefined) contents.set(`variable ${name}`, valueOf(`secret/${reference.name}`, reference.key))
-  }
-  for (const { name, secret, configMap } of volumes) {
-    const source = secret === undefined ? `configmap/${configMap?.name}` : `secret/${secret.secretName}`
-    const mount = containers[0]?.volumeMounts?.find((each) => each.name === name)
-    for (const { key, path, mode } of (secret ?? configMap)?.items ?? []) {
-      const isFolder = mount?.subPath === undefined || mount.subPath === wholeFolder
-      const shown = isFolder ? `${mount?.mountPath ?? name}/${path}` : mount.mountPath
-      contents.set(`file ${shown}`, `${mode} ${valueOf(source, key)}`)
-    }
-  }
-  return contents
+  const variables = variablesOf(object, all).filter(({ isSecret }) => isSecret)
+  return new Map([
+    ...variables.map(({ name, value }) => [`variable ${name}`, value] as const),
+    ...filesOf(object, all).map(({ name, mode, value }) => [`file ${name}`, `${mode} ${value}`] as const),
+  ])
 }
 
 function fieldsOf(stored: unknown, object: ProjectObject, all: readonly ProjectObject[]): Fields {

@@ -24,7 +24,11 @@ export type ImageConfig = {
   readonly entrypoint?: readonly string[] | undefined
   readonly command?: readonly string[] | undefined
   readonly healthcheck?: ImageHealthcheck | undefined
+  /** The variables in which an official database image has its version and its data folder. Others may be secret. */
+  readonly databaseVariables?: Readonly<Record<string, string>> | undefined
 }
+
+const databaseVariable = /^(PG_MAJOR|PGDATA|MYSQL_VERSION|MARIADB_VERSION|MONGO_VERSION)=(.{1,200})$/
 
 const nanosecondsPerSecond = 1e9
 
@@ -47,6 +51,10 @@ function healthcheckOf(settings: JsonObject): ImageHealthcheck | undefined {
 export function imageConfigOf(document: Json): ImageConfig {
   const settings = objectIn(document, 'config')
   const ports = Object.keys(objectIn(settings, 'ExposedPorts'))
+  const variables = stringsIn(settings, 'Env').flatMap((entry) => {
+    const [, name, value = ''] = databaseVariable.exec(entry) ?? []
+    return name === undefined ? [] : [[name, value] as const]
+  })
   return {
     user: stringIn(settings, 'User'),
     exposedPorts: ports.map((port) => (port.includes('/') ? port : `${port}/tcp`)).toSorted(),
@@ -55,5 +63,6 @@ export function imageConfigOf(document: Json): ImageConfig {
     entrypoint: stringsIn(settings, 'Entrypoint'),
     command: stringsIn(settings, 'Cmd'),
     healthcheck: healthcheckOf(objectIn(settings, 'Healthcheck')),
+    ...(variables.length > 0 && { databaseVariables: Object.fromEntries(variables) }),
   }
 }

@@ -2,6 +2,7 @@
 // itself needs never goes: to be without it would harm more. Pure. Source: Kubernetes documentation, Node-pressure Eviction.
 import type { Pod, ResourceRequirements } from '../../objects/generated/core-v1.ts'
 import { priorityOf } from '../../objects/pods/lifecycle.ts'
+import { oneOffLabel } from '../../objects/pods/projects.ts'
 import { amountsOf, podRequests } from '../../objects/pods/requests.ts'
 import { untoleratedTaint } from '../../objects/pods/tolerations.ts'
 import { qosClass } from '../spec/resources.ts'
@@ -63,10 +64,20 @@ export function pressureMessage({ pod, used, containers, claims }: Use, { signal
 }
 
 const memoryTaint = { key: 'node.kubernetes.io/memory-pressure', effect: 'NoSchedule' }
+const diskTaint = { key: 'node.kubernetes.io/disk-pressure', effect: 'NoSchedule' }
 
-/** Why a Node with these conditions does not take a new Pod. Short of memory alone, it takes those that have requested something. */
+/** The toleration alone is not enough: every Pod of a DaemonSet has it, and Kubernetes refuses those. */
+const mayCleanVolumes = (pod: Pod): boolean =>
+  pod.metadata.labels?.[oneOffLabel] !== undefined &&
+  untoleratedTaint(pod, [diskTaint], [diskTaint.effect]) === undefined
+
+/**
+ * Why a Node with these conditions does not take a new Pod. Short of memory alone, it takes those that have requested
+ * something. Short of disk space alone, it takes those of `shoal run`, with which people delete files from a volume.
+ */
 export function pressureRefusal(pod: Pod, pressures: Pressures): Refusal | undefined {
   if (pressures.size === 0 || !isEvictable(pod)) return undefined
+  if (pressures.size === 1 && pressures.has('DiskPressure') && mayCleanVolumes(pod)) return undefined
   const isOnlyMemory = pressures.size === 1 && pressures.has('MemoryPressure')
   const bearsIt = qosClass(pod) !== 'BestEffort' || untoleratedTaint(pod, [memoryTaint], [memoryTaint.effect]) === undefined
   if (isOnlyMemory && bearsIt) return undefined

@@ -22,7 +22,8 @@ const shortages: ReadonlyMap<string, Observation> = new Map([
       broken(
         'disk-pressure',
         'Its disk is nearly full, and it evicts Pods',
-        'Free space on that node, or give it a larger disk. It takes no new Pods until then.',
+        'Free space on that node, or give it a larger disk. It takes no new Pods until then. ' +
+          '`shoal run --rm SERVICE sh` still starts, so you can delete files from a volume.',
       ),
     ),
   ],

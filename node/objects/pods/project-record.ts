@@ -54,6 +54,8 @@ export interface RevisionSummary {
   readonly initImages: readonly string[]
   /** The ConfigMaps and Secrets that it needs, such as `secret/web-env-1a2b3c4d5e`. They are not pruned. */
   readonly files: readonly string[]
+  /** By service, the names of the variables and secrets that differ from the revision before, if any are known to. */
+  readonly changedSettings?: Readonly<Record<string, readonly string[]>> | undefined
   /** Equal for revisions with equal objects. */
   readonly digest: string
 }

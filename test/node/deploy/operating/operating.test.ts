@@ -1,6 +1,7 @@
 // Decisions about deployed services: schedules, who may write to a volume, and the stored form of a stopped service.
 import { deepEqual, equal, ok, throws } from 'node:assert/strict'
 import type { WorkloadObject } from '../../../../node/deploy/convert/types.ts'
+import { type OneOff, oneOffJob } from '../../../../node/deploy/operating/one-off-job.ts'
 import { needsExclusiveAccess } from '../../../../node/deploy/operating/writers.ts'
 import { isStopped, startPatch } from '../../../../node/deploy/rollout/stopping.ts'
 import { oneOffLabel } from '../../../../node/objects/pods/projects.ts'
@@ -47,6 +48,14 @@ describe('deploy / operating', () => {
     )
     equal(needsExclusiveAccess(workloadOf({ image: 'postgres:17' }), ['sh']), true)
     equal(needsExclusiveAccess(workloadOf({ volumes, deploy: { replicas: 2 } }), []), false)
+  })
+
+  it('a command with volumes may start on a full disk, and one without them goes elsewhere', () => {
+    const common = { name: 'task', container: {}, variables: [], annotations: {}, security: {}, keptSeconds: 1 }
+    const oneOff: OneOff = { ...common, volumes: 'shared' }
+    const tolerates = (app: object): boolean =>
+      JSON.stringify(oneOffJob(workloadOf(app), oneOff)).includes('node.kubernetes.io/disk-pressure')
+    deepEqual([tolerates({ volumes: ['data:/data'] }), tolerates({})], [true, false])
   })
 
   it('an undo brings back an unfinished Job, but not one of `shoal run`', () => {

@@ -3,7 +3,8 @@ import { deepEqual, equal } from 'node:assert/strict'
 import { firstToGo, pressureMessage, pressureRefusal, type Use } from '../../../../node/kubelet/eviction/plan.ts'
 import type { PressureType, Reading } from '../../../../node/kubelet/eviction/signals.ts'
 import type { Signal } from '../../../../node/kubelet/view.ts'
-import type { PodSpec } from '../../../../node/objects/generated/core-v1.ts'
+import type { Pod, PodSpec } from '../../../../node/objects/generated/core-v1.ts'
+import { oneOffLabel } from '../../../../node/objects/pods/projects.ts'
 import { makePod, named } from '../../../support/kubelet/pod-fixtures.ts'
 
 const mebi = 1024 ** 2
@@ -50,5 +51,15 @@ describe('kubelet / eviction / plan', () => {
     const refused = (...types: readonly PressureType[]): readonly boolean[] => refusals(...types).map((each) => each !== undefined)
     deepEqual([refused(), refused('MemoryPressure'), refused('PIDPressure')], [[false, false, false, false], [true, false, false, false], [true, true, true, false]])
     deepEqual(refusals('MemoryPressure', 'DiskPressure')[2], { reason: 'Evicted', message: 'The node had condition: [MemoryPressure DiskPressure]. ' })
+  })
+  it('short of disk space alone a Node takes a Pod of `shoal run` that tolerates that, and no other', () => {
+    const tolerating = makePod({ tolerations: [{ key: 'node.kubernetes.io/disk-pressure', operator: 'Exists' }] })
+    const oneOff = (pod: Pod): Pod => ({ ...pod, metadata: { ...pod.metadata, labels: { [oneOffLabel]: 'db' } } })
+    const isTaken = (pod: Pod, ...types: readonly PressureType[]): boolean =>
+      pressureRefusal(pod, new Map(types.map((type) => [type, { cause: '', seenMs: 0 }]))) === undefined
+    const pods = [oneOff(tolerating), oneOff(makePod()), tolerating]
+    deepEqual(pods.map((pod) => isTaken(pod, 'DiskPressure')), [true, false, false])
+    equal(isTaken(oneOff(tolerating), 'PIDPressure'), false)
+    equal(isTaken(oneOff(tolerating), 'DiskPressure', 'PIDPressure'), false)
   })
 })
