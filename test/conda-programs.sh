@@ -5,7 +5,8 @@ set -euo pipefail
 packages=(docker-compose etcd grpcurl k9s kubernetes-client=1.34.3 kubernetes-helm kubernetes-server=1.34.3 runc seaweedfs traefik)
 cache=$(cd "$(dirname "$0")/.." && pwd)/.cache
 # `conda-programs.sh actionlint`, `ntfy` or `rclone` installs only that one, apart from the large ones.
-case "${1:-}" in actionlint | ntfy | rclone) packages=("$1") cache=$cache/$1 ;; esac
+# So does a package with a version, such as `postgresql=17`.
+case "${1:-}" in actionlint | ntfy | rclone | *=*) packages=("$1") cache=$cache/${1/=/-} ;; esac
 mkdir -p "$cache"
 exec 9> "$cache/conda.lock"
 flock 9

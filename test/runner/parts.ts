@@ -196,6 +196,14 @@ const wordpress: Job = {
   command: 'node test/support/images/wordpress-images.ts',
 }
 
+/** Real servers of several versions, for docs/databases.md. */
+const databaseServers: Job = {
+  ...condaPrograms,
+  name: 'database-servers',
+  command: 'node test/support/databases/servers.ts',
+  after: [sitePrograms.name],
+}
+
 const afterDownloads = (job: Job): Job => ({
   ...job,
   after: [sitePrograms.name, ...(job.name.startsWith('e2e-conda-') ? [condaPrograms.name] : [])],
@@ -221,6 +229,7 @@ const unattended = clusterJobs('test/e2e/unattended', [])
   .map(withCoresItNeeds)
   .map((job) => (job.name === 'e2e-conda-receivers' ? { ...job, after: [ntfy.name] } : afterDownloads(job)))
   .map((job) => (job.name === 'e2e-conda-rclone' ? { ...job, after: [sitePrograms.name, rclone.name] } : job))
+  .map((job) => (job.name.startsWith('e2e-conda-database-') ? { ...job, after: [databaseServers.name] } : job))
   .map((job) => (job.name === 'e2e-other-programs.long' ? { ...job, after: [otherVersions.name] } : job))
   .map((job) => (job.name === 'e2e-conda-protect.long' ? { ...job, after: [wordpress.name, condaPrograms.name] } : job))
   .map(needsRoot)
@@ -383,6 +392,7 @@ export const allJobs: readonly Job[] = [
   rclone,
   otherVersions,
   wordpress,
+  databaseServers,
   prometheusImage,
 ]
 
