@@ -2,6 +2,7 @@
 import { deepEqual, doesNotMatch, match } from 'node:assert/strict'
 import { backupFamilies } from '../../../node/control/volumes/backup-metrics.ts'
 import { whyAll } from '../../../node/why/namespace.ts'
+import { backupFindings } from '../../../node/why/volumes/backups.ts'
 import { worldOf } from './availability/clusters.ts'
 
 const savedAt = '2026-01-01T00:00:00Z'
@@ -30,6 +31,13 @@ describe('why / backups', () => {
   it('reports an overdue backup, also if it is the first', () => {
     match(said({}, 31), /overdue: the newest is 31h old, and one is due every 1d \| Check/)
     match(said({ savedAt: undefined, awaitedSince: savedAt }, 7), /overdue: there is none yet/)
+  })
+
+  it('reports a backup that has stalled long before it is overdue, also in `shoal doctor`', () => {
+    const stalled = 'the attempt to list files in /nas makes no progress'
+    match(said({ stalled }), /^The scheduled backup has stalled .*list files in \/nas/)
+    const codesOf = (fields: object) => backupFindings(leaseWith(fields), hoursLater(1)).map(({ code }) => code)
+    deepEqual([{}, { stalled }, { failure: 'full' }].map(codesOf), [[], ['backup-stalled'], ['backup-failed']])
   })
 
   it('gives the cause of a failure once, however old the last backup is', () => {

@@ -1,9 +1,13 @@
 // Backups on a schedule, into a bucket: made when they are due, few are kept, and people hear of one that failed.
-import { deepEqual, equal, match } from 'node:assert/strict'
+import { deepEqual, equal, match, rejects } from 'node:assert/strict'
 import { buffer } from 'node:stream/consumers'
 import { silentLogger } from '../../../node/base/logger.ts'
 import type { Controller, ControllerDeps } from '../../../node/controllers/controller.ts'
 import { openPlace } from '../../../node/backup/places/place.ts'
+import { backupRequestKey, requestBackup } from '../../../node/backup/policy/requests.ts'
+import { backupPolicyLevel } from '../../../protocol/base/levels.ts'
+import { featureLevelKey } from '../../../protocol/state/rows.ts'
+import { eventually } from '../../support/eventually.ts'
 import { afterScheduling } from '../../../node/backup/schedule.ts'
 import { backupStatus, readScheduleRecord, scheduleRecordWrite } from '../../../node/backup/state/scheduled.ts'
 import { scheduledBackup, type ScheduledParts } from '../../../node/works/scheduled-backup.ts'
@@ -27,8 +31,7 @@ describe('works / scheduled backup', () => {
   before(() => server.start())
   after(() => server.stop())
 
-  const make = (clock = new ManualClock()) => {
-    const single = new SingleAgreed(clock)
+  const make = (clock = new ManualClock(), single = new SingleAgreed(clock)) => {
     const keys = { dataKey: () => dataKey, dataKeys: () => ({ key: dataKey, earlier: undefined, generation: 0 }) }
     const peer = { identity: { file: { cluster: 'c1' } }, keys, agreed: single, peers: () => [] }
     const told: string[] = []
@@ -288,6 +291,107 @@ describe('works / scheduled backup', () => {
     } finally {
       await proxy.stop()
     }
+  })
+
+  it('refuses a request without a schedule, without a quorum, and while an older node would ignore it', async () => {
+    const { clock, single, set } = make()
+    const request = () => requestBackup({ store: single.store, agreed: single, clock })
+    await rejects(request(), /no backup policy/)
+    await set({ to: '/nas', every: '1h' })
+    await rejects(request(), /an older Shoal/)
+    await single.commit({ conditions: [], writes: [putJson(featureLevelKey, backupPolicyLevel)] })
+    single.hasMajority = false
+    await rejects(request(), { code: 'SHOAL_NO_AGREEMENT' })
+  })
+
+  describe('with a bucket that accepts requests and does not answer', () => {
+    const proxy = new BucketProxy()
+    let answering: PromiseWithResolvers<void>
+    let waiting = 0
+    before(() => proxy.start(server.endpoint))
+    afterEach(() => answering.resolve())
+    after(() => proxy.stop())
+
+    /** A schedule whose first backup is waiting for the bucket. */
+    async function hung(method = 'PUT') {
+      const cluster = make()
+      server.objects.clear()
+      answering = Promise.withResolvers()
+      waiting = 0
+      proxy.fault = async (request, pass) => {
+        if (request.method !== method) return pass()
+        waiting++
+        return answering.promise.then(pass)
+      }
+      await cluster.single.commit({ conditions: [], writes: [putJson(featureLevelKey, backupPolicyLevel)] })
+      const fields = { to: 's3://backups/hung', every: '1h', keep: '1', ...server.environment }
+      await cluster.set({ ...fields, AWS_ENDPOINT_URL: proxy.endpoint })
+      if (method === 'DELETE') await cluster.look().then(() => cluster.clock.advance(hour))
+      const looking = cluster.look()
+      await eventually('the request', () => waiting > 0)
+      const request = () => requestBackup({ store: cluster.single.store, agreed: cluster.single, clock: cluster.clock })
+      return {
+        ...cluster,
+        looking,
+        request,
+        isRequested: () => cluster.single.store.get(backupRequestKey) !== undefined,
+      }
+    }
+
+    it('says so after a minute, fails after ten, and tries again', async () => {
+      const { clock, status, told, looking, look } = await hung()
+      clock.advance(62_000)
+      await eventually('the report', () => /attempt to save .* makes no progress/.test(status()?.reason ?? ''))
+      clock.advance(hour / 6)
+      await looking
+      match(told.join(), /^BackupFailed: cannot save .* no progress for 10 minutes/)
+      answering.resolve()
+      clock.advance(hour / 6)
+      await look()
+      deepEqual([status()?.failed, status()?.saved], [undefined, timestamp(clock.wallMs())])
+    })
+
+    it('counts a backup whose pruning hangs', async () => {
+      const { clock, status, looking } = await hung('DELETE')
+      const saved = timestamp(clock.wallMs())
+      clock.advance(hour / 5)
+      await looking
+      deepEqual([status()?.failed, status()?.saved], [undefined, saved])
+      match(status()?.unthinned ?? '', /cannot remove .* no progress/)
+    })
+
+    it('does not keep a new schedule waiting', async () => {
+      const { clock, set, status, told, looking, look } = await hung()
+      await set({ to: 's3://backups/healthy', every: '1h', ...server.environment })
+      clock.advance(1_000)
+      await looking
+      await look()
+      deepEqual([status()?.to, status()?.failed, told], ['s3://backups/healthy', undefined, []])
+    })
+
+    it('answers a request only with a backup that began after it', async () => {
+      const { clock, request, isRequested, looking, look, status } = await hung()
+      await request()
+      answering.resolve()
+      await looking
+      equal(isRequested(), true)
+      clock.advance(5_000)
+      await look()
+      deepEqual([isRequested(), status()?.saved], [false, timestamp(clock.wallMs())])
+      clock.advance(5_000)
+      await look()
+      equal(status()?.saved, timestamp(clock.wallMs() - 5_000))
+    })
+
+    it('has the next node answer a request, and take back the report of a stall', async () => {
+      const { clock, single, request, isRequested, status } = await hung()
+      await request()
+      clock.advance(62_000)
+      await eventually('the report', () => status()?.failed !== undefined)
+      proxy.fault = (_request, pass) => pass()
+      await make(new ManualClock(clock.wallMs()), single).look()
+      deepEqual([isRequested(), status()?.failed, status()?.saved], [false, undefined, timestamp(clock.wallMs())])
+    })
   })
 
   it('says of a Secret what is wrong with it, once', async () => {
