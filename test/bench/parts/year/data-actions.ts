@@ -10,6 +10,7 @@ import { Violation } from './model.ts'
 import { chosen, type Owner } from './owner.ts'
 import { deleteNamespace } from './project-actions.ts'
 import { hostFolderOf, namespace } from './project.ts'
+import { backUpWith, backupPlace } from './protection.ts'
 import type { Step } from './steps.ts'
 
 const keptBackups = 2
@@ -17,13 +18,8 @@ const testNamespace = 'shop-test'
 
 const claimOf = ({ model }: Owner): string => `${namespace}/${model.release.database}`
 
-function backupPlace({ machines }: Owner): readonly string[] {
-  mkdirSync(machines.path('backups'), { recursive: true })
-  const passphrase = machines.cluster.file('passphrase', 'four words that nobody says', 0o600)
-  return [machines.path('backups'), '--passphrase-file', passphrase]
-}
-
 function backupCommand(owner: Owner): readonly string[] {
+  mkdirSync(owner.machines.path('backups'), { recursive: true })
   return [
     'backup',
     ...backupPlace(owner),
@@ -50,11 +46,7 @@ async function move(owner: Owner, step: Step): Promise<void> {
   model.forgetRevisions(({ database, pinnedTo }) => database === model.release.database && pinnedTo !== undefined)
 }
 
-async function backUp(owner: Owner, step: Step): Promise<void> {
-  const backup = owner.model.snapshot()
-  await owner.insist(step, backupCommand(owner))
-  owner.model.backup = backup
-}
+const backUp = (owner: Owner, step: Step): Promise<void> => backUpWith(owner, step, backupCommand(owner))
 
 /** Makes as many backups as are kept, with the database's node off if the others have a quorum without it. */
 async function pruneBackups(owner: Owner, step: Step): Promise<void> {

@@ -49,6 +49,8 @@ export class Model {
   nodes: readonly string[] = ['peer-1']
   /** The last one for which the command reported success. */
   backup: Backup | undefined
+  /** The databases that have been in such a backup. The last backup of each outlasts a run, deleted or not. */
+  readonly backedUp = new Set<string>()
   readonly #rows = new Map<string, Set<number>>()
 
   /** Of the database in use. */

@@ -21,6 +21,7 @@ const maxDelayMs = 8_000
 const hasVolume = (model: Model): boolean => model.storage !== 'folder'
 const hasBackup = (model: Model): boolean =>
   model.backup?.database === model.release.database && model.backup.storage === model.storage
+const hasPolicy = (model: Model): boolean => model.backup !== undefined
 const hasOtherNode = (model: Model): boolean => model.nodes.length > 1
 const canMove = (model: Model): boolean => hasOtherNode(model) && model.release.pinnedTo === undefined
 
@@ -38,6 +39,9 @@ const kinds = {
   'undo-deletion': { weight: 2, faults: interruptions },
   move: { weight: 7, faults: allFaults, isPossible: canMove },
   backup: { weight: 8, faults: allFaults },
+  'change-policy': { weight: 4, faults: interruptions, isPossible: hasPolicy },
+  'extra-backup': { weight: 4, faults: interruptions, isPossible: hasPolicy },
+  'pass-months': { weight: 3, faults: [], isPossible: hasPolicy },
   'prune-backups': { weight: 3, faults: [], isPossible: hasBackup },
   'prune-volumes': { weight: 4, faults: interruptions, isPossible: (model) => model.storages.size > 1 },
   restore: { weight: 4, faults: interruptions, isPossible: hasBackup },

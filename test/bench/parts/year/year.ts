@@ -8,12 +8,14 @@ import { type Model, Violation } from './model.ts'
 import { nodeActions } from './node-actions.ts'
 import { Owner } from './owner.ts'
 import { deployRelease, projectActions } from './project-actions.ts'
+import { checkProtection, protectionActions } from './protection.ts'
 import { checkReports, reportActions } from './reports.ts'
 import { type Action, drawStep, formatStep, isPossible, type Step } from './steps.ts'
 
 const perform: Record<Action, (owner: Owner, step: Step) => Promise<void>> = {
   ...projectActions,
   ...dataActions,
+  ...protectionActions,
   ...nodeActions,
   ...reportActions,
 }
@@ -48,6 +50,7 @@ async function take(owner: Owner, step: Step): Promise<void> {
   owner.machines.note(`step ${formatStep(step)}`)
   await perform[step.action](owner, step)
   await owner.settle()
+  await checkProtection(owner)
   owner.machines.checkDaemons()
 }
 
