@@ -1,11 +1,14 @@
 // The backup policy from the command line to the files, on one real peer: each setting stays until its flag changes it.
 import { deepEqual, doesNotMatch, equal, match, ok } from 'node:assert/strict'
-import { copyFileSync, rmSync, writeFileSync } from 'node:fs'
+import { copyFileSync, createReadStream, rmSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { backupName, madeMs } from '../../node/backup/places/names.ts'
+import { headIn } from '../../node/backup/places/rollback.ts'
 import { fieldsIn } from '../../node/backup/state/scheduled.ts'
 import { secrets } from '../../node/client/resource-types.ts'
+import { putJson } from '../../node/peer/records.ts'
 import { BucketServer } from '../support/buckets/bucket-server.ts'
+import { pinnedTo, project } from '../node/backup/folders/fixtures.ts'
 import { eventually } from '../support/eventually.ts'
 import { NodeBench } from './guards/benches/node.ts'
 import { withSchedule } from './guards/benches/schedule.ts'
@@ -97,6 +100,27 @@ describe('backup policy', function () {
     const { status, text } = await run('backup --now')
     equal(status, 1)
     match(text, /the backup failed: cannot list files/)
+  })
+
+  it('marks a single backup as incomplete if it lacks a host folder that the policy has not given up', async () => {
+    const [deployment = {}] = Object.values(project('default', ['/srv/uploads'], [], pinnedTo('ant')))
+    const key = '/registry/apps/deployments/default/app'
+    const { agreed } = node.self.peer
+    await agreed.commit({ conditions: [], writes: [putJson(key, deployment)] }, 10_000)
+    async function leftOut(flags = ''): Promise<number | undefined> {
+      await shoal(`backup ${to} --volumes --passphrase-file passphrase${flags}`)
+      return (await headIn(createReadStream(list().toSorted().at(-1) ?? '')))?.leftOut
+    }
+    try {
+      equal(await leftOut(), 1)
+      await shoal(`backup ${to} --every 1d --volumes --host-folders --exclude /srv --passphrase-file passphrase`)
+      equal(await leftOut(), undefined)
+      const change = { stringData: { exclude: '/other' } }
+      await node.client.resource(secrets).patch('shoal-backup', 'kube-system', change)
+      deepEqual([await leftOut(' --no-host-folders'), await leftOut(' --exclude /srv')], [1, 1])
+    } finally {
+      await agreed.commit({ conditions: [], writes: [{ kind: 'delete', key }] }, 10_000)
+    }
   })
 
   it("keeps a bucket's server and credentials until the location changes", async () => {

@@ -15,7 +15,7 @@ import { sizeText } from '../sizes.ts'
 import { askDaemon } from '../target.ts'
 import { defineVerb, type Flags, givenFlags } from '../verb.ts'
 import { policyFlags, refuseDataFlags, scheduleOnlyFlags, setPolicy, settingFlags } from './backups/policy.ts'
-import { backUpNow } from './backups/running.ts'
+import { backUpNow } from '../backups/running.ts'
 import { selectData } from './backups/selecting.ts'
 import { backUpWithVolumes, checkHoldsVolumes, imagesText } from './backups/with-volumes.ts'
 

@@ -20,7 +20,7 @@ import { clusterTooOld } from '../../team/errors.ts'
 import { type CliContext, defineVerb, type Flags, givenFlags, jsonFlag } from '../../verb.ts'
 import { changeNotes, contentsText, mayNarrow, policyLines, retentionText, timesText } from './policy-words.ts'
 import { trialStartFields, trialStartFlag } from './project.ts'
-import { awaitFirstBackup, readPolicy } from './running.ts'
+import { awaitFirstBackup, readPolicy } from '../../backups/running.ts'
 import { selectData, selectionFlags, sourcesOf } from './selecting.ts'
 
 /** The flags that set a field of the policy. */

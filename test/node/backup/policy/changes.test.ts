@@ -50,7 +50,7 @@ describe('backup / policy / changes', () => {
   it('sends no change to a daemon of 0.3.0 that would drop the volumes, or ignore a field', async () => {
     await command.serve(routes)
     for (const line of ['backup /nas --every 1d', 'backup /nas --every 1d --no-volumes --at 03:00', 'backup --now'])
-      match((await command.ask(...line.split(' '))).err.join('\n'), /SHOAL_CLUSTER_TOO_OLD/, line)
+      match((await command.ask(...line.split(' '))).err.join('\n'), /shoal upgrade/, line)
     deepEqual(sent, [])
     match((await command.ask('backup', '/nas', '--every', '1d', '--no-volumes')).err.join('\n'), /resets the settings/)
     deepEqual(sent, [{ fields: { to: '/nas', every: '1d', keep: 30 } }])

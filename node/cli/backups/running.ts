@@ -1,18 +1,17 @@
 // Waits for a backup that the cluster makes by its policy: the first after a change, or one on request.
-import { backupUnfinished, noPolicy } from '../../../backup/errors.ts'
-import { stalledAfterMs } from '../../../backup/limits.ts'
-import { heldText, type PolicyView } from '../../../backup/model/policy.ts'
-import type { PolicyFields } from '../../../backup/policy.ts'
-import type { BackupStatus } from '../../../base/control.ts'
-import { controlRoutes } from '../../../control/routes.ts'
-import { unknownRouteCode } from '../../control-client.ts'
-import { notReady, requestRefused } from '../../errors.ts'
-import { poll } from '../../polling.ts'
-import type { TargetFlags } from '../../remote/flags.ts'
-import { sizeText } from '../../sizes.ts'
-import { askDaemon } from '../../target.ts'
-import { clusterTooOld } from '../../team/errors.ts'
-import type { CliContext } from '../../verb.ts'
+import { backupUnfinished, noPolicy, policyTooEarly } from '../../backup/errors.ts'
+import { stalledAfterMs } from '../../backup/limits.ts'
+import { heldText, type PolicyView } from '../../backup/model/policy.ts'
+import type { PolicyFields } from '../../backup/policy.ts'
+import type { BackupStatus } from '../../base/control.ts'
+import { controlRoutes } from '../../control/routes.ts'
+import { unknownRouteCode } from '../control-client.ts'
+import { badArgument, notReady, requestRefused } from '../errors.ts'
+import { poll } from '../polling.ts'
+import type { TargetFlags } from '../remote/flags.ts'
+import { sizeText } from '../sizes.ts'
+import { askDaemon } from '../target.ts'
+import type { CliContext } from '../verb.ts'
 
 /** A large first backup to a slow place takes longer, and goes on without the command. */
 const firstTimeoutMs = 300_000
@@ -20,13 +19,13 @@ const firstTimeoutMs = 300_000
 const requestedTimeoutMs = 24 * 3_600_000
 const pollMs = 500
 
-/** The stored policy, if there is one. Throws SHOAL_CLUSTER_TOO_OLD. */
+/** The stored policy, if there is one. Throws SHOAL_BACKUP_POLICY_TOO_EARLY. */
 export async function readPolicy(context: CliContext, flags: TargetFlags): Promise<PolicyView | undefined> {
   try {
     return (await askDaemon(context, flags, controlRoutes.backupPolicy.request())).policy
   } catch (error) {
     if (!requestRefused.is(error) || error.details.code !== unknownRouteCode) throw error
-    throw clusterTooOld.make({ what: 'commands for the backup policy' }, error)
+    throw policyTooEarly.make({ what: 'this command' }, error)
   }
 }
 
@@ -81,11 +80,16 @@ async function awaitAnswer(context: CliContext, flags: TargetFlags): Promise<Pol
 
 /**
  * Runs the policy now, and waits for the backup. Throws SHOAL_BACKUP_UNFINISHED unless it has all that the policy
- * selects, and SHOAL_NO_BACKUP_POLICY.
+ * selects, and SHOAL_NO_BACKUP_POLICY. `needsData` refuses a policy without volumes.
  */
-export async function backUpNow(context: CliContext, flags: TargetFlags): Promise<void> {
+export async function backUpNow(context: CliContext, flags: TargetFlags, needsData = false): Promise<void> {
   const policy = await readPolicy(context, flags)
   if (policy === undefined) throw noPolicy.make({})
+  if (needsData && policy.fields['volumes'] !== 'true')
+    throw badArgument.make({
+      argument: '--backup',
+      expected: "a policy that has the project's data: run `shoal backups policy --volumes`",
+    })
   await askDaemon(context, flags, controlRoutes.backUpNow.request())
   context.err(`Backing up to ${policy.fields['to']}`)
   const { status, held = [] } = (await awaitAnswer(context, flags)) ?? {}
@@ -94,3 +98,7 @@ export async function backUpNow(context: CliContext, flags: TargetFlags): Promis
   reportSaved(context, status)
   for (const one of held) context.err(heldText(one))
 }
+
+/** The same before a deployment, whose standard output has only addresses. */
+export const backUpFirst = (context: CliContext, flags: TargetFlags, hasData: boolean): Promise<void> =>
+  backUpNow({ ...context, out: context.err }, flags, hasData)
