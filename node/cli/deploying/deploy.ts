@@ -205,6 +205,8 @@ async function deployTo(run: Run, connection: Connection, draft: Conversion): Pr
   const concerns = concernsOf({ ...run, draft, conversion: unbuilt, live, last, source: run.remarks.source })
   if (!(await mayGoOn(context, flags, concerns, 'deploy', namespace))) return 1
   if (isDiff && live.length === 0) return printDiff(run, connection, unbuilt)
+  if (flags.backup === true && !isDiff)
+    await (await import('../backups/running.ts')).backUpFirst(context, flags, live.some(keepsData))
   if (flags.email !== undefined && !isDiff) await ensureAccount(context, client, flags)
   return untilInterrupted(connection, async (signal) => {
     const wanted = selectServices(whole, withFollowed(project, selected), live)

@@ -59,6 +59,7 @@ export const deployFlags = [
   ['--with-registry-auth', 'store your `docker login` in the cluster for private images, without asking'],
   ['--no-deps', 'deploy only the named services, without their Jobs or missing dependencies'],
   timeoutFlag,
+  ['--backup', 'run the backup policy first, and deploy only if that backup succeeds'],
   ['--no-rollback', 'do not roll back if the deployment fails'],
   databaseFlag,
   ['--verbose', 'show the build output'],
