@@ -59,8 +59,8 @@ function currentMeta(descriptor: number): Buffer {
 class Transaction {
   readonly #descriptor: number
   readonly #meta: Buffer
-  /** The page that refers to each page read so far. A second one means a cycle or a page that was overwritten. */
-  readonly #parents = new Map<number, number>()
+  /** The element that refers to each page read so far. A second one means a cycle or a page that was overwritten. */
+  readonly #parents = new Map<number, string>()
 
   constructor(descriptor: number, meta: Buffer) {
     this.#descriptor = descriptor
@@ -68,7 +68,7 @@ class Transaction {
   }
 
   root(): Bucket {
-    return this.#bucket(this.#meta.subarray(metaAt.root), 0)
+    return this.#bucket(this.#meta.subarray(metaAt.root), 'root')
   }
 
   verify(): void {
@@ -77,7 +77,7 @@ class Transaction {
     const id = uint64(this.#meta, metaAt.freelist)
     // Newer versions of containerd do not store the list.
     if (id === -1) return
-    const page = this.#page(id, 0)
+    const page = this.#page(id, 'freelist')
     expect(page.readUInt16LE(8) === pageTypes.freelist, `page ${id} is not the list of free pages`)
     const isLong = page.readUInt16LE(10) === 0xffff
     const end = isLong ? uint64(page, headerBytes) + 1 : page.readUInt16LE(10)
@@ -87,29 +87,32 @@ class Transaction {
     }
   }
 
-  #page(id: number, parent: number): Buffer {
+  #page(id: number, parent: string): Buffer {
     const pageSize = this.#meta.readUInt32LE(metaAt.pageSize)
     const pages = Math.min(uint64(this.#meta, metaAt.pages), fstatSync(this.#descriptor).size / pageSize)
     expect(id > 1 && id < pages, `page ${id} is outside the file`)
-    expect((this.#parents.get(id) ?? parent) === parent, `page ${id} is used twice`)
-    this.#parents.set(id, parent)
     const first = readAt(this.#descriptor, id * pageSize, pageSize)
     const count = first.readUInt32LE(12) + 1
     expect(uint64(first, 0) === id && id + count <= pages, `page ${id} has an invalid header`)
+    for (let own = id; own < id + count; own++) {
+      expect((this.#parents.get(own) ?? parent) === parent, `page ${own} is used twice`)
+      this.#parents.set(own, parent)
+    }
     return count === 1 ? first : readAt(this.#descriptor, id * pageSize, count * pageSize)
   }
 
-  #bucket(header: Buffer, parent: number): Bucket {
+  #bucket(header: Buffer, parent: string): Bucket {
     const values = new Map<string, Buffer>()
     const buckets = new Map<string, () => Bucket>()
-    const visit = (page: Buffer, id: number): void => {
+    const visit = (page: Buffer, id: number | string): void => {
       const type = page.readUInt16LE(8)
       expect(type === pageTypes.branch || type === pageTypes.leaf, `page ${id} has an invalid type`)
       for (let index = 1; index <= page.readUInt16LE(10); index++) {
         const element = page.subarray(index * headerBytes)
+        const place = `${id}.${index}`
         if (type === pageTypes.branch) {
           const child = uint64(element, 8)
-          visit(this.#page(child, id), child)
+          visit(this.#page(child, place), child)
           continue
         }
         const keyAt = element.readUInt32LE(4)
@@ -119,7 +122,7 @@ class Transaction {
         const key = element.toString('latin1', keyAt, valueAt)
         const value = element.subarray(valueAt, end)
         const isBucket = element.readUInt32LE(0) === 1
-        if (isBucket) buckets.set(key, () => this.#bucket(value, id))
+        if (isBucket) buckets.set(key, () => this.#bucket(value, place))
         else values.set(key, value)
       }
     }

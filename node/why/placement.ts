@@ -1,4 +1,4 @@
-// Why no Node takes a Pod. The scheduler has decided that, and its words are read here and given their numbers: what
+// Why no Node takes a Pod. The scheduler has decided that, and its reasons are given their numbers here: what
 // the Pod asks for and what is free, which labels, taints and ports are meant. Pure.
 import { broken } from '../base/findings/finding.ts'
 import type { Node, Pod } from '../objects/generated/core-v1.ts'
@@ -6,7 +6,8 @@ import { isPodTerminal } from '../objects/pods/lifecycle.ts'
 import { allowsNode } from '../objects/pods/node-match.ts'
 import { amountsOf, podRequests } from '../objects/pods/requests.ts'
 import { taintNotReady, taintUnreachable, taintUnschedulable, untoleratedTaint } from '../objects/pods/tolerations.ts'
-import { ownRejections, placingRemedy } from '../objects/pods/placing-remedies.ts'
+import { placingRemedy, remedyFor } from '../objects/pods/placing-remedies.ts'
+import { type CountedRejection, rejectionsIn, rejectionText } from '../objects/scheduling/rejections.ts'
 import type { Cause } from './answer.ts'
 import { kinds } from './kinds.ts'
 import { amountText, counted, firstLines, labelsText } from './words.ts'
@@ -14,21 +15,6 @@ import { oncePerWorld } from './world.ts'
 import type { World } from './world.ts'
 
 const unschedulable = (what: string, remedy: string): Cause => broken('pod-unschedulable', what, remedy)
-
-/** Why some Nodes were passed over. */
-interface Rejection {
-  readonly nodes: number
-  readonly reason: string
-}
-
-/** Reads `0/3 nodes are available: 1 node(s) were unschedulable, 2 Insufficient cpu. preemption: …`. */
-function rejectionsIn(message: string): readonly Rejection[] {
-  const [, reasons = ''] = /^0\/\d+ nodes are available: (\d+ .*?)\.(?: preemption: .*)?$/s.exec(message) ?? []
-  return reasons.split(/, (?=\d+ )/).flatMap((part) => {
-    const [, nodes, reason] = /^(\d+) (.*)$/s.exec(part) ?? []
-    return reason === undefined ? [] : [{ nodes: Number(nodes), reason }]
-  })
-}
 
 interface Room {
   readonly node: string
@@ -79,7 +65,7 @@ function shortage(pod: Pod, resource: string, nodes: number, world: World): Caus
   if (best === undefined)
     return unschedulable(
       `${asks}, which is more than is free on ${counted(nodes, 'Node')}`,
-      placingRemedy('Insufficient '),
+      remedyFor({ kind: 'insufficient', resource }),
     )
   const figures = firstLines(rooms.map(({ node, all, free }) => `${node}: ${text(free)} free of ${text(all)}`))
   const isTooLarge = rooms.every(({ all }) => all < wanted)
@@ -101,35 +87,41 @@ function labelsWanted({ spec }: Pod): string {
   return [labelsText(spec?.nodeSelector ?? {}), choices.join(' or ')].filter((part) => part !== '').join(', ')
 }
 
-function causeOf(pod: Pod, { nodes, reason }: Rejection, world: World): Cause {
-  const [, resource] = /^Insufficient (.+)$/.exec(reason) ?? []
-  if (resource !== undefined) return shortage(pod, resource, nodes, world)
-  const [, taint, value = ''] = /untolerated taint \{(.+): (.*)\}/.exec(reason) ?? []
-  if (taint === taintUnreachable || taint === taintNotReady || reason === ownRejections.suspected)
-    return unschedulable(`${nodesAre(nodes)} not Ready`, '`shoal why` without a name says which, and why.')
-  if (taint === taintUnschedulable || reason.includes('unschedulable'))
-    return unschedulable(`${nodesAre(nodes)} cordoned`, '`kubectl uncordon NAME` opens a Node again.')
-  const remedy = placingRemedy(reason)
-  if (taint !== undefined)
-    return unschedulable(
-      `${nodesHave(nodes)} the taint ${taint}${value === '' ? '' : `=${value}`}, which it does not tolerate`,
-      remedy,
-    )
-  if (reason.includes('node affinity/selector'))
+const notReady = (nodes: number): Cause =>
+  unschedulable(`${nodesAre(nodes)} not Ready`, '`shoal why` without a name says which, and why.')
+const cordoned = (nodes: number): Cause =>
+  unschedulable(`${nodesAre(nodes)} cordoned`, '`kubectl uncordon NAME` opens a Node again.')
+
+function taintCause(rejection: Extract<CountedRejection, { kind: 'taint' }>): Cause {
+  const { nodes, key, value } = rejection
+  if (key === taintUnreachable || key === taintNotReady) return notReady(nodes)
+  if (key === taintUnschedulable) return cordoned(nodes)
+  const taint = value === '' ? key : `${key}=${value}`
+  return unschedulable(`${nodesHave(nodes)} the taint ${taint}, which it does not tolerate`, remedyFor(rejection))
+}
+
+const hostPortsOf = ({ spec }: Pod): readonly number[] =>
+  (spec?.containers ?? []).flatMap(({ ports = [] }) => ports).flatMap(({ hostPort }) => hostPort ?? [])
+
+function causeOf(pod: Pod, rejection: CountedRejection, world: World): Cause {
+  const { nodes, kind } = rejection
+  const remedy = remedyFor(rejection)
+  if (kind === 'insufficient') return shortage(pod, rejection.resource, nodes, world)
+  if (kind === 'taint') return taintCause(rejection)
+  if (kind === 'suspected') return notReady(nodes)
+  if (kind === 'cordoned') return cordoned(nodes)
+  if (kind === 'tooManyPods') return unschedulable(`${nodesHave(nodes)} as many Pods as a Node may have`, remedy)
+  if (kind === 'nodeAffinity')
     return unschedulable(
       `it requires ${labelsWanted(pod)}, which ${counted(nodes, 'Node lacks', 'Nodes lack')}`,
       'Change its nodeSelector or affinity, or label a Node.',
     )
-  if (reason === 'Too many pods') return unschedulable(`${nodesHave(nodes)} as many Pods as a Node may have`, remedy)
-  if (!reason.includes('free ports'))
-    return unschedulable(reason.replace(/^node\(s\)|^node/, counted(nodes, 'Node')), remedy)
-  const ports = (pod.spec?.containers ?? [])
-    .flatMap((container) => container.ports ?? [])
-    .flatMap(({ hostPort }) => hostPort ?? [])
-  return unschedulable(
-    `its host port ${ports.join(' or ')} is taken on ${counted(nodes, 'Node')}`,
-    'Choose another hostPort, do without one, or add a node.',
-  )
+  if (kind === 'hostPorts')
+    return unschedulable(
+      `its host port ${hostPortsOf(pod).join(' or ')} is taken on ${counted(nodes, 'Node')}`,
+      'Choose another hostPort, do without one, or add a node.',
+    )
+  return unschedulable(rejectionText(rejection).replace(/^node\(s\)|^node/, counted(nodes, 'Node')), remedy)
 }
 
 /**
@@ -142,7 +134,7 @@ export function placementCauses(pod: Pod, message: string, world: World): readon
     const said = message.replace(/^0\/\d+ nodes are available: /, '').replace(/\.? preemption: .*/s, '')
     return [unschedulable(`No Node can take it: ${said}`, placingRemedy(said))]
   }
-  const isShort = ({ reason }: Rejection): number => Number(reason.startsWith('Insufficient'))
+  const isShort = ({ kind }: CountedRejection): number => Number(kind === 'insufficient')
   const causes = rejections.toSorted((a, b) => isShort(b) - isShort(a)).map((one) => causeOf(pod, one, world))
   return causes.map((one, at) => ({
     ...one,

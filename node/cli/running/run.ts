@@ -7,7 +7,6 @@ import { literal } from '../../deploy/convert/environment.ts'
 import { recordedConfig } from '../../deploy/convert/image-record.ts'
 import { podSpecOf } from '../../deploy/convert/live.ts'
 import { objectName } from '../../deploy/convert/names.ts'
-import { aloneLabel } from '../../deploy/convert/placement.ts'
 import type { WorkloadObject } from '../../deploy/convert/types.ts'
 import { startServices, stoppedDependencies } from '../../deploy/operating/lifecycle.ts'
 import { oneOffJob, type VolumeAccess } from '../../deploy/operating/one-off-job.ts'
@@ -19,17 +18,15 @@ import {
   readPods,
   readServices,
 } from '../../deploy/operating/services.ts'
-import { needsExclusiveAccess } from '../../deploy/operating/writers.ts'
+import { volumeAccessOf } from '../../deploy/operating/writers.ts'
 import { serviceOf } from '../../deploy/rollout/kinds.ts'
 import { asJson } from '../../deploy/rollout/plan.ts'
-import { isStopped, replicasOf } from '../../deploy/rollout/stopping.ts'
 import type { ImageConfig } from '../../images/model/config.ts'
 import { lookupName } from '../../images/model/lookup.ts'
 import { imagesPath } from '../../images/model/upload.ts'
 import { has, objectIn, stringsIn } from '../../objects/access.ts'
 import type { Job } from '../../objects/generated/batch-v1.ts'
 import type { Container, Pod } from '../../objects/generated/core-v1.ts'
-import { isPodTerminal } from '../../objects/pods/lifecycle.ts'
 import { untilInterrupted } from '../deploying/watching.ts'
 import { flagUnsupported } from '../errors.ts'
 import { openBody } from '../streams/dial.ts'
@@ -101,18 +98,6 @@ async function programOf(
   const config = recordedConfig(object) ?? (await lookUpConfig(project, own?.image ?? ''))
   if (config?.entrypoint === undefined) return { args }
   return { command: [...config.entrypoint.map(literal), ...(args ?? config.command?.map(literal) ?? [])] }
-}
-
-async function volumeAccessOf(
-  project: ProjectConnection,
-  object: WorkloadObject,
-  { entrypoint = [], command }: RunRequest,
-): Promise<VolumeAccess> {
-  if (!needsExclusiveAccess(object, [...entrypoint, ...command])) return 'shared'
-  const writers = (await readPods(project, [object])).filter(
-    (pod) => !isPodTerminal(pod) && pod.metadata.labels?.[aloneLabel] !== undefined,
-  )
-  return writers.length === 0 && (isStopped(object) || replicasOf(object) === 0) ? 'exclusive' : 'read-only'
 }
 
 /** Sets the variables again that a shell may have dropped. The kubelet fills in their values. */
@@ -256,7 +241,9 @@ export function runRun(context: CliContext, args: readonly [string, ...string[]]
       })
     const stopped = flags.deps === false ? [] : await stoppedDependencies(project, all, object)
     if (stopped.length > 0) await applyChange(context, project, (session) => startServices(session, stopped, {}))
-    const volumes = flags.shareVolumes === true ? 'shared' : await volumeAccessOf(project, object, request)
+    const words = [...(request.entrypoint ?? []), ...request.command]
+    const ownPods = (): Promise<readonly Pod[]> => readPods(project, [object])
+    const volumes = flags.shareVolumes === true ? 'shared' : await volumeAccessOf(object, words, ownPods)
     if (volumes === 'read-only')
       context.err(
         `The volumes are read-only here, since ${service} is using them. To write, stop it first, or pass --share-volumes.`,

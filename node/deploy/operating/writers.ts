@@ -1,10 +1,14 @@
 // Decides whether a further container of a service may write to the service's volumes. Pure.
 import { posix } from 'node:path'
+import type { Pod } from '../../objects/generated/core-v1.ts'
+import { isPodTerminal } from '../../objects/pods/lifecycle.ts'
 import { mountsOf, podSpecOf, templateOf } from '../convert/live.ts'
 import { aloneLabel } from '../convert/placement.ts'
 import { databaseImage, isDatabaseFolder } from '../convert/storage/databases.ts'
 import type { WorkloadObject } from '../convert/types.ts'
 import { writesFiles } from '../rollout/jobs.ts'
+import { isStopped, replicasOf } from '../rollout/stopping.ts'
+import type { VolumeAccess } from './one-off-job.ts'
 
 const databaseProgram = /\b(postgres|pg_ctl|pg_resetwal|mysqld|mariadbd|mongod|redis-server|valkey-server)$/
 
@@ -29,4 +33,16 @@ export function needsExclusiveAccess(object: WorkloadObject, command: readonly s
   if (program === undefined || program.startsWith('-') || isDatabase(object)) return true
   const own = podSpecOf(object)?.containers[0]?.args ?? []
   return databaseProgram.test(posix.basename(program)) || own.join(' ') === command.join(' ')
+}
+
+/** How `command` may mount the service's volumes. `readPods` gives the service's Pods, if they matter. */
+export async function volumeAccessOf(
+  object: WorkloadObject,
+  command: readonly string[],
+  readPods: () => Promise<readonly Pod[]>,
+): Promise<VolumeAccess> {
+  if (!needsExclusiveAccess(object, command)) return 'shared'
+  const isWriter = (pod: Pod): boolean => !isPodTerminal(pod) && pod.metadata.labels?.[aloneLabel] !== undefined
+  const hasWriter = (await readPods()).some(isWriter)
+  return !hasWriter && (isStopped(object) || replicasOf(object) === 0) ? 'exclusive' : 'read-only'
 }

@@ -1,14 +1,32 @@
 // What to do about each reason that the scheduler gives for not placing a Pod. Pure.
+import { type NodeRejection, ownRejections } from '../scheduling/rejections.ts'
 
-/** The reasons that Kubernetes' scheduler does not have. Nodes of other versions compare them, so they never change. */
-export const ownRejections = {
-  suspected: 'node(s) were suspected to be down',
-  userNamespaces: "node(s) didn't support user namespaces",
-  imageVolumes: "node(s) didn't support image volumes",
-  groupsPolicy: "node(s) didn't support supplementalGroupsPolicy Strict",
-} as const
+export { ownRejections }
 
-/** Parts of what the scheduler says, with what helps. The first that is found counts. */
+const together = 'The rules about which Pods may be together leave no place: relax them, or add a node.'
+
+const remedies: Readonly<Record<Exclude<NodeRejection['kind'], 'other'>, string>> = {
+  insufficient: 'Request less in resources.requests, stop something else, or add a node.',
+  tooManyPods: 'Stop other Pods, or add a node.',
+  taint: 'Tolerate the taint, or take it off a Node (`kubectl taint`).',
+  volumeElsewhere: 'Its volume is on a Node that cannot take it: `shoal why node/NAME` says why.',
+  nodeAffinity: 'No Node has the labels that the Pod wants: change nodeSelector or affinity, or label a Node.',
+  hostPorts: 'Every Node has something on that host port already.',
+  userNamespaces:
+    'A Node needs containerd 2.0, runc 1.2 and Linux 6.3 or later, and Shoal must run as root there. ' +
+    'Or leave out hostUsers: false.',
+  imageVolumes: 'Install containerd 2.1 or later on a Node, or copy the files into an emptyDir in an init container.',
+  groupsPolicy: 'Install containerd 2.0 or later on a Node, or leave out supplementalGroupsPolicy.',
+  cordoned: 'Nodes are cordoned: `kubectl uncordon` opens them again.',
+  suspected: '',
+  podAffinity: together,
+  antiAffinity: together,
+  othersAntiAffinity: together,
+  spread: together,
+  spreadLabel: together,
+}
+
+/** Parts of free text, such as a whole message, with what helps. The first that is found counts. */
 const placing: readonly (readonly [RegExp | string, string])[] = [
   [
     /selector #\d+: CEL/,
@@ -26,33 +44,25 @@ const placing: readonly (readonly [RegExp | string, string])[] = [
     /resource ?claim|device binding/i,
     'Its claim of devices cannot be used: see `kubectl describe resourceclaims`, and the events of the Pod.',
   ],
-  [/Insufficient /, 'Request less in resources.requests, stop something else, or add a node.'],
-  [/Too many pods/, 'Stop other Pods, or add a node.'],
-  [/untolerated taint/, 'Tolerate the taint, or take it off a Node (`kubectl taint`).'],
-  [/volume node affinity/, 'Its volume is on a Node that cannot take it: `shoal why node/NAME` says why.'],
-  [
-    /node affinity|node selector/,
-    'No Node has the labels that the Pod wants: change nodeSelector or affinity, or label a Node.',
-  ],
+  [/Insufficient /, remedies.insufficient],
+  [/Too many pods/, remedies.tooManyPods],
+  [/untolerated taint/, remedies.taint],
+  [/volume node affinity/, remedies.volumeElsewhere],
+  [/node affinity|node selector/, remedies.nodeAffinity],
   [/unbound|persistentvolumeclaim/i, 'Its volume claim cannot be used yet: `shoal why pvc/NAME` says why.'],
-  [/free ports/, 'Every Node has something on that host port already.'],
-  [
-    ownRejections.userNamespaces,
-    'A Node needs containerd 2.0, runc 1.2 and Linux 6.3 or later, and Shoal must run as root there. Or leave out hostUsers: false.',
-  ],
-  [
-    ownRejections.imageVolumes,
-    'Install containerd 2.1 or later on a Node, or copy the files into an emptyDir in an init container.',
-  ],
-  [ownRejections.groupsPolicy, 'Install containerd 2.0 or later on a Node, or leave out supplementalGroupsPolicy.'],
+  [/free ports/, remedies.hostPorts],
+  [ownRejections.userNamespaces, remedies.userNamespaces],
+  [ownRejections.imageVolumes, remedies.imageVolumes],
+  [ownRejections.groupsPolicy, remedies.groupsPolicy],
   [/required features/, 'Upgrade kernel, container runtime or Shoal on a node, or do without that feature.'],
-  [/unschedulable/, 'Nodes are cordoned: `kubectl uncordon` opens them again.'],
-  [
-    /pod affinity|anti-affinity|topology spread/,
-    'The rules about which Pods may be together leave no place: relax them, or add a node.',
-  ],
+  [/unschedulable/, remedies.cordoned],
+  [/pod affinity|anti-affinity|topology spread/, together],
 ]
 
 /** What helps against something that the scheduler says; empty if nothing is known to. */
 export const placingRemedy = (said: string): string =>
   placing.find(([part]) => (typeof part === 'string' ? said.includes(part) : part.test(said)))?.[1] ?? ''
+
+/** The same for one reason. */
+export const remedyFor = (rejection: NodeRejection): string =>
+  rejection.kind === 'other' ? placingRemedy(rejection.text) : remedies[rejection.kind]

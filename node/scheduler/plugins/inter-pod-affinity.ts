@@ -4,6 +4,7 @@ import type { Pod, PodAffinityTerm } from '../../objects/generated/core-v1.ts'
 import { selects } from '../../objects/pods/label-match.ts'
 import { askingAbout, candidatesOf } from '../node-indexes.ts'
 import { type NodeState, perNode, type Plugin, reject, type Surroundings } from '../types.ts'
+import { rejectionTexts } from '../../objects/scheduling/rejections.ts'
 
 /** What a term finds among some nodes: how many Pods it selects, by the value of its topology key. */
 interface Found {
@@ -38,10 +39,11 @@ export const interPodAffinity: Plugin = {
         const unwanted = far.map((find) => find(nodes))
         const refused = new Set(nodes.filter((state) => asking(state).length > 0).flatMap(refusals))
         return (state) => {
-          if (!wanted.every((found) => isNear(found, state, pod, surroundings))) return reject("node(s) didn't match pod affinity rules", false)
-          if (unwanted.some((found) => countAt(found, state) > 0)) return reject("node(s) didn't match pod anti-affinity rules", true)
+          if (!wanted.every((found) => isNear(found, state, pod, surroundings)))
+            return reject(rejectionTexts.podAffinity, false)
+          if (unwanted.some((found) => countAt(found, state) > 0)) return reject(rejectionTexts.antiAffinity, true)
           const isRefused = refused.size > 0 && labelsOf(state).some((label) => refused.has(label))
-          return isRefused ? reject("node(s) didn't satisfy existing pods anti-affinity rules", true) : undefined
+          return isRefused ? reject(rejectionTexts.othersAntiAffinity, true) : undefined
         }
       },
       score: (nodes) => {

@@ -2,12 +2,14 @@
 // Source: Kubernetes reference, scheduling plugins, NodePorts.
 import { hostPorts, portsConflict } from '../../objects/pods/host-ports.ts'
 import { type Plugin, reject } from '../types.ts'
+import { rejectionTexts } from '../../objects/scheduling/rejections.ts'
 
 export const nodePorts: Plugin = {
   name: 'NodePorts', weight: 0,
   prepare: (pod) => {
     const wanted = hostPorts(pod)
     if (wanted.length === 0) return {}
-    return { filter: () => (state) => (portsConflict(wanted, state.hostPorts) ? reject("node(s) didn't have free ports for the requested pod ports", true) : undefined) }
+    const taken = reject(rejectionTexts.hostPorts, true)
+    return { filter: () => (state) => (portsConflict(wanted, state.hostPorts) ? taken : undefined) }
   },
 }

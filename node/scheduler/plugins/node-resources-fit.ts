@@ -3,6 +3,7 @@
 import type { Amounts } from '../../objects/pods/requests.ts'
 import { podRequests, podScoringRequests } from '../../objects/pods/requests.ts'
 import type { NodeState, Plugin, Rejection, Surroundings } from '../types.ts'
+import { rejectionText, rejectionTexts } from '../../objects/scheduling/rejections.ts'
 
 export const nodeResourcesFit: Plugin = {
   name: 'NodeResourcesFit', weight: 1,
@@ -17,14 +18,14 @@ function rejection(wanted: Amounts, state: NodeState, devices: Surroundings['dev
   const reasons: string[] = []
   let preemptionHelps = true
   const podsMost = state.allocatable.get('pods')
-  if (podsMost !== undefined && state.pods.length + 1 > podsMost) reasons.push('Too many pods')
+  if (podsMost !== undefined && state.pods.length + 1 > podsMost) reasons.push(rejectionTexts.tooManyPods)
   for (const [name, amount] of wanted) {
     if (amount === 0) continue
     const allocatable = state.allocatable.get(name) ?? 0
     // Without a device plugin for it, the Pod gets it by a claim.
     if (allocatable === 0 && devices?.provides(name) === true) continue
     if (amount <= allocatable - (state.requested.get(name) ?? 0)) continue
-    reasons.push(`Insufficient ${name}`)
+    reasons.push(rejectionText({ kind: 'insufficient', resource: name }))
     // More than the whole node: no eviction makes room.
     if (amount > allocatable) preemptionHelps = false
   }

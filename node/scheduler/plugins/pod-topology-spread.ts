@@ -8,6 +8,7 @@ import { controllerOf } from '../../objects/pods/owners.ts'
 import { untoleratedTaint } from '../../objects/pods/tolerations.ts'
 import { candidatesOf, ownedBy } from '../node-indexes.ts'
 import { type Look, type NodeState, perNode, type Plugin, reject, type Rejection, type Scoring } from '../types.ts'
+import { rejectionTexts } from '../../objects/scheduling/rejections.ts'
 
 interface Spread {
   readonly key: string
@@ -45,9 +46,9 @@ const filterOf = (hard: readonly Spread[]): Look<Rejection | undefined> => (node
   return ({ node }) => {
     for (const { key, maxSkew, isSelf, domains, least } of spreads) {
       const domain = node.metadata.labels?.[key]
-      if (domain === undefined) return reject("node(s) didn't match pod topology spread constraints (missing required label)", false)
+      if (domain === undefined) return reject(rejectionTexts.spreadLabel, false)
       const after = (domains.get(domain) ?? 0) + (isSelf ? 1 : 0)
-      if (after - least > maxSkew) return reject("node(s) didn't match pod topology spread constraints", true)
+      if (after - least > maxSkew) return reject(rejectionTexts.spread, true)
     }
     return undefined
   }

@@ -5,6 +5,7 @@ import { hasHealthyNode } from '../../objects/nodes/confinement.ts'
 import { taintUnhealthy } from '../../objects/nodes/health.ts'
 import { tolerates, untoleratedTaint } from '../../objects/pods/tolerations.ts'
 import { type Plugin, reject } from '../types.ts'
+import { rejectionText } from '../../objects/scheduling/rejections.ts'
 
 export const taintToleration: Plugin = {
   name: 'TaintToleration', weight: 3,
@@ -16,7 +17,7 @@ export const taintToleration: Plugin = {
         key !== taintUnhealthy || (hasAlternative ??= hasHealthyNode(pod, nodes.map(({ node }) => node), volumes))
       return ({ node }) => {
         const taint = untoleratedTaint(pod, node.spec?.taints?.filter(counts), ['NoSchedule', 'NoExecute'])
-        return taint && reject(`node(s) had untolerated taint {${taint.key}: ${taint.value ?? ''}}`, false)
+        return taint && reject(rejectionText({ kind: 'taint', key: taint.key, value: taint.value ?? '' }), false)
       }
     },
     score: () => ({ node }) => (node.spec?.taints ?? [])

@@ -7,6 +7,7 @@ import { whyClosed } from '../../objects/volumes/replacement.ts'
 import { isFromOwnSnapshot } from '../../objects/volumes/snapshots.ts'
 import { type NodeState, perNode, type Plugin, reject, type Verdict } from '../types.ts'
 import { assignVolumes, hasStorage, type VolumeState } from '../volumes.ts'
+import { rejectionTexts } from '../../objects/scheduling/rejections.ts'
 
 interface PodClaims {
   readonly bound: readonly PersistentVolumeClaim[]
@@ -42,7 +43,8 @@ function sortClaims(pod: Pod, volumes: VolumeState): PodClaims | string {
 
 function rejectByVolumes(state: NodeState, volumes: readonly (PersistentVolume | undefined)[]): string | undefined {
   if (volumes.includes(undefined)) return 'node(s) unavailable due to one or more pvc(s) bound to non-existent pv(s)'
-  return volumes.every((volume) => volume === undefined || reaches(volume, state.node)) ? undefined : 'node(s) had volume node affinity conflict'
+  const areReached = volumes.every((volume) => volume === undefined || reaches(volume, state.node))
+  return areReached ? undefined : rejectionTexts.volumeElsewhere
 }
 
 /** Whether another Pod on the node has one of the claims that are for one Pod only. */

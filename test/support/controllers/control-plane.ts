@@ -4,7 +4,9 @@ import { reportingLogger } from '../../../node/base/exceptions.ts'
 import type { Startable } from '../../../node/base/lifecycle.ts'
 import { silentLogger } from '../../../node/base/logger.ts'
 import { noMetrics } from '../../../node/base/metrics.ts'
+import type { Origin } from '../../../node/base/restoring/status.ts'
 import type { LeaseView, MemberView, MembershipView, TakeoverView, WorksView } from '../../../node/base/views.ts'
+import type { ControllerFactory } from '../../../node/controllers/controller.ts'
 import { createControllers } from '../../../node/controllers/manager.ts'
 import type { Deployment } from '../../../node/objects/generated/apps-v1.ts'
 import type { Node, Pod } from '../../../node/objects/generated/core-v1.ts'
@@ -123,6 +125,10 @@ export class ControlPlane {
   clockAheadMs = 0
   /** The agreed feature level. */
   featureLevel = Number.POSITIVE_INFINITY
+  /** The backup that the cluster rehearses. */
+  rehearsal: Origin | undefined
+  /** Further controllers, from the next start on. */
+  more: readonly ControllerFactory[] = []
   #parts: Startable[] = []
 
   constructor() {
@@ -137,6 +143,7 @@ export class ControlPlane {
     }
     const controllers = createControllers({
       ...ordinaryCluster, features: loopFeatures, ...shared, featureLevel: () => this.featureLevel,
+      rehearsal: () => this.rehearsal, more: this.more,
       get rootCa() { return authority.certificate }, agreedTimeMs: () => this.clock.wallMs() - this.clockAheadMs,
     })
     this.#parts = [controllers, createScheduler({ ...shared, features: loopFeatures })]

@@ -39,10 +39,21 @@ function opened(key: Key, stored: Buffer): Buffer {
   return plaintext
 }
 
+/** What was damaged before it was encrypted has a valid MAC, and shows only when it is decoded. */
+function decoded<T>(what: string, decode: () => T): T {
+  try {
+    return decode()
+  } catch (error) {
+    throw copyDamaged.make({ reason: `${what} cannot be decoded` }, error)
+  }
+}
+
+const decompressed = (bytes: Buffer): Buffer => decoded('compressed data', () => zstdDecompressSync(bytes))
+
 /** The JSON in a config, an index or a snapshot. Throws copyDamaged. */
 export function documentIn(key: Key, stored: Buffer): string {
   const plaintext = opened(key, stored)
-  return (plaintext[0] === compressedMark ? zstdDecompressSync(plaintext.subarray(1)) : plaintext).toString()
+  return (plaintext[0] === compressedMark ? decompressed(plaintext.subarray(1)) : plaintext).toString()
 }
 
 function uint32(value: number): Buffer {
@@ -77,17 +88,21 @@ export class TreePacks implements TreeStore {
     const document = documentIn(this.#key, await this.#files.read('index', name))
     // Most of a large repository's index is about the contents of files.
     if (!document.includes('"tree"')) return
-    const index: { readonly packs: readonly IndexedPack[] } = JSON.parse(document)
-    for (const pack of index.packs) this.#learn(pack)
+    decoded(`the index ${name}`, () => {
+      const index: { readonly packs: readonly IndexedPack[] } = JSON.parse(document)
+      for (const pack of index.packs) this.#learn(pack)
+    })
   }
 
   async loadTree(id: string): Promise<Buffer> {
     const found = this.#indexed.get(id)
     if (found === undefined) throw copyDamaged.make({ reason: `the tree ${id} is not in the index` })
     const { offset, length, uncompressed_length: plainLength } = found.blob
+    if (!Number.isSafeInteger(offset) || !Number.isSafeInteger(length) || offset < 0 || length < 1)
+      throw copyDamaged.make({ reason: `the tree ${id} has no place in its pack` })
     const stored = await this.#files.read('data', found.pack, { start: offset, end: offset + length - 1 })
     const plaintext = opened(this.#key, stored)
-    const tree = plainLength === undefined ? plaintext : zstdDecompressSync(plaintext)
+    const tree = plainLength === undefined ? plaintext : decompressed(plaintext)
     if (idOf(tree) !== id) throw copyDamaged.make({ reason: `the tree ${id} has a wrong checksum` })
     return tree
   }

@@ -44,11 +44,13 @@ describe('copies / controller', () => {
   let api: FakeApi
   let controllers: Startable
   let level: number
+  let isRehearsal: boolean
   let held: Map<string, Set<string>>
 
   beforeEach(async () => {
     api = new FakeApi()
     level = 8
+    isRehearsal = false
     held = new Map(['a', 'b', 'c', bucketHolder].map((holder) => [holder, new Set()]))
     const membership = new HandMembership(api.clock)
     for (const name of ['a', 'b', 'c']) {
@@ -87,6 +89,7 @@ describe('copies / controller', () => {
       takeover: new HandTakeover(),
       agreedTimeMs: () => api.clock.wallMs(),
       featureLevel: () => level,
+      rehearsal: () => (isRehearsal ? { made: '', endpoints: [], hosts: [], tasks: [] } : undefined),
       more: [copiesController({ cluster: 'ours', holders: async () => ({ filesOf }), logger: silentLogger })],
     })
     await controllers.start()
@@ -163,6 +166,21 @@ describe('copies / controller', () => {
     api.put(secretsPath, { metadata: { name: 'shoal-backup' } })
     await settle()
     deepEqual([assignment().holders, assignment().lack], [[bucketHolder], 'no other node can hold a copy'])
+  })
+
+  it("neither copies to the original's bucket nor deletes from it during a rehearsal", async () => {
+    api.put(secretsPath, { metadata: { name: 'shoal-backup' } })
+    isRehearsal = true
+    await annotateClaim({ 'shoal.dev/copies': '1', 'shoal.dev/copy-to-bucket': 'true' })
+    deepEqual(assignment().holders, ['b'])
+    await annotateClaim({ 'shoal.dev/copy-to-bucket': null })
+    for (const holder of ['c', bucketHolder]) held.set(holder, new Set([`${assignment().key}-1-0`]))
+    await record({})
+    await pass(hourMs)
+    deepEqual([held.get('c')?.size, held.get(bucketHolder)?.size], [0, 1])
+    isRehearsal = false
+    await pass(hourMs)
+    equal(held.get(bucketHolder)?.size, 0)
   })
 
   it('does not go back and forth between holders that are full', async () => {

@@ -30,6 +30,7 @@ describe('kubelet / pod / starter', () => {
   let held: Waiting | undefined
   let unprotected: string | undefined
   let isUnified: boolean
+  let isRehearsal: boolean
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), 'shoal-starter-'))
     events = []
@@ -37,6 +38,7 @@ describe('kubelet / pod / starter', () => {
     held = undefined
     unprotected = undefined
     isUnified = false
+    isRehearsal = false
     api = new FakeApi()
     runtime = new FakeRuntime(api.clock)
     runtime.addImage('docker.io/library/busybox:latest')
@@ -60,6 +62,7 @@ describe('kubelet / pod / starter', () => {
       recorder: { event: (_, type, reason, text) => events.push(`${type} ${reason} ${text}`) },
       heldNow: () => held,
       startSlot: (run) => run(),
+      isRehearsal: () => Promise.resolve(isRehearsal),
       admitPod: () => Promise.resolve(unprotected),
       machine: () => ({
         hostAddresses: ['192.168.0.1'], allocatable: {}, memoryBytes: 1024 ** 3, kernel: '6.12.0', clusterDomain: 'cluster.local', clusterDns: ['10.96.0.10'],
@@ -79,6 +82,21 @@ describe('kubelet / pod / starter', () => {
     match(readFileSync(config?.mounts[1]?.hostPath ?? '', 'utf8'), /^10\.244\.0\.5\tweb$/m)
     deepEqual([config?.linux.resources?.memoryLimitInBytes, config?.metadata.attempt, config?.logPath], [1024 ** 2, 2, 'main/2.log'])
     deepEqual(events.map((each) => each.split(' ')[1]), ['Pulled', 'Created', 'Started'])
+  })
+  it('holds back during a rehearsal what no rule can cut off: the host network, and data elsewhere', async () => {
+    const container = named('main', { volumeMounts: [{ name: 'data', mountPath: '/data' }] })
+    const why = async (spec: object): Promise<string> => {
+      const view = makeView({ pod: makePod({ containers: [container], ...spec }), sandboxes: [makeSandbox()] })
+      const action = { kind: 'startContainer', target: { kind: 'app', container }, attempt: 0 } as const
+      return (await starter.startContainer(view, 's0', 0, action, new AbortController().signal))?.waiting.message ?? ''
+    }
+    const volumes = [{ name: 'data', emptyDir: {} }]
+    equal(await why({ volumes, hostNetwork: true }), '')
+    isRehearsal = true
+    match(await why({ volumes, hostNetwork: true }), /host network.*shoal promote/)
+    match(await why({ volumes: [{ name: 'data', csi: { driver: 'disks' } }] }), /original cluster.*shoal promote/)
+    runtime.containers.clear()
+    equal(await why({ volumes }), '')
   })
   it('names variables whose bytes a runtime may replace', async () => {
     api.put('/api/v1/namespaces/default/secrets', { metadata: { name: 'keys' }, data: { raw: btoa('\xff\x80'), text: btoa('plain') } } as never)
