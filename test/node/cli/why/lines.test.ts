@@ -99,7 +99,10 @@ describe('cli / why / objects', function () {
     await says(
       'classless',
       'data',
-      /^It waits for its volume claim classless\n {2}PersistentVolumeClaim classless:\n {4}Its StorageClass "standard" does not exist\n {6}The cluster has local-path\./,
+      new RegExp(
+        '^It waits for its volume claim classless\n {2}PersistentVolumeClaim classless:\n' +
+          ' {4}Its StorageClass "standard" does not exist\n {6}The cluster has copied and local-path\\.',
+      ),
     )
     await says(
       'pvc/classless',
