@@ -15,10 +15,11 @@ import {
 } from '../../acme/model/account.ts'
 import type { AccountSettings, AccountStatus } from '../../acme/model/account.ts'
 import { confirmed } from '../confirming.ts'
+import { warnOfDropped } from '../settings/dropped.ts'
 import { poll } from '../polling.ts'
 import type { CliContext, Flags } from '../verb.ts'
 import { accountNotMade } from './errors.ts'
-import { accountFlags, type AcmeFlags, settingsFrom } from './settings.ts'
+import { accountFlags, type AcmeFlags, droppedFromAccount, settingsFrom } from './settings.ts'
 
 const waiting = { everyMs: 200, timeoutMs: 90_000 }
 
@@ -84,6 +85,7 @@ export async function setUpAccount(context: CliContext, client: Client, flags: A
     status = await tried(client, { ...settings, agreedTerms: status.terms }, before)
   }
   if (status.problem !== undefined) throw accountNotMade.make({ reason: status.problem.message })
+  if (before !== undefined) warnOfDropped(context, droppedFromAccount(before, settings))
   context.out(
     `The cluster has an account at ${new URL(status.directory).host}. Hosts of Ingresses and Gateways now get their certificates from there.`,
   )

@@ -5,6 +5,7 @@ import { readFileSync } from 'node:fs'
 import { isIP } from 'node:net'
 import { messageOf } from '../../base/errors.ts'
 import { type AccountSettings, letsEncrypt, readSettings } from '../../acme/model/account.ts'
+import { droppedSettings } from '../settings/dropped.ts'
 import { badArgument } from '../errors.ts'
 import { type CliContext, flagName, type Flags } from '../verb.ts'
 
@@ -82,6 +83,18 @@ export function certificatesIn(file: string): string {
     )
   }
 }
+
+/** What a change of the settings has dropped, by flags. */
+export const droppedFromAccount = (before: AccountSettings, after: AccountSettings): readonly string[] =>
+  droppedSettings([
+    ['--email', before.email, after.email],
+    ['--ca', before.ca, after.ca],
+    ['--profile', before.profile, after.profile],
+    ['--eab-key-id', before.eabKeyId, after.eabKeyId],
+    ['--eab-hmac-key', before.eabHmacKey, after.eabHmacKey],
+    ['--dns-server', before.dnsServers, after.dnsServers],
+    ['--public-address', before.publicAddresses, after.publicAddresses],
+  ])
 
 /** The settings after this command line. What belongs to one authority is not carried over to another. */
 export function settingsFrom(

@@ -7,7 +7,13 @@ import { rootCertificates } from 'node:tls'
 import { messageOf } from '../../base/errors.ts'
 import { writeFileAtomicSync } from '../../platform/files/atomic-write.ts'
 import { authorityFolder, proxyFile, variablesInFile } from '../../platform/outside/kept-settings.ts'
-import { directIn, proxyIn, speaksOfProxy, type Variables } from '../../platform/outside/proxy-settings.ts'
+import {
+  directIn,
+  proxyIn,
+  proxyVariables,
+  speaksOfProxy,
+  type Variables,
+} from '../../platform/outside/proxy-settings.ts'
 import { certificatesIn } from '../acme/settings.ts'
 import { badArgument } from '../errors.ts'
 
@@ -60,15 +66,34 @@ function writeSettings(file: string, text: string, mode: number): void {
   writeFileAtomicSync(file, text, { mode, temporary, flush: true })
 }
 
+const isSet = (variables: Variables, name: string): boolean =>
+  (variables[name] ?? variables[name.toLowerCase()]) !== undefined
+
+/** The variables that somebody has given; undefined if nobody speaks of a proxy. */
+function givenVariables(
+  { root, environment, asksMachine, ca }: ProxySources,
+  hasProxy: boolean,
+): Variables | undefined {
+  if (speaksOfProxy(environment)) return environment
+  // Who only adds an authority does not mean to go back to the proxy of /etc/environment.
+  if (!asksMachine || (hasProxy && ca !== undefined)) return undefined
+  const ofMachine = variablesInFile(join(root, '/etc/environment'))
+  if (speaksOfProxy(ofMachine)) return ofMachine
+  return hasProxy && isSet(environment, 'NO_PROXY') ? environment : undefined
+}
+
 /**
- * Answers what was done. If nobody speaks of a proxy, as in an upgrade, the machine keeps what it has. Throws
- * SHOAL_BAD_PROXY.
+ * Answers what was done. A variable that is not set keeps its value. If nobody speaks of a proxy, as in an upgrade, the
+ * machine keeps what it has. Throws SHOAL_BAD_PROXY.
  */
-export function takeProxy({ root, environment, asksMachine }: ProxySources): readonly string[] {
-  const isMachineAsked = asksMachine && !speaksOfProxy(environment)
-  const variables = isMachineAsked ? variablesInFile(join(root, '/etc/environment')) : environment
-  if (!speaksOfProxy(variables)) return []
-  const file = join(root, proxyFile)
+export function takeProxy(sources: ProxySources): readonly string[] {
+  const file = join(sources.root, proxyFile)
+  const stored = variablesInFile(file)
+  const given = givenVariables(sources, speaksOfProxy(stored))
+  if (given === undefined) return []
+  const isRemoval = speaksOfProxy(given) && proxyFileText(given) === undefined
+  const kept = isRemoval ? [] : proxyVariables.filter((name) => !isSet(given, name) && (stored[name] ?? '') !== '')
+  const variables = { ...given, ...Object.fromEntries(kept.map((name) => [name, stored[name]])) }
   const text = proxyFileText(variables)
   if (text === undefined) {
     const hadOne = existsSync(file)
@@ -77,10 +102,12 @@ export function takeProxy({ root, environment, asksMachine }: ProxySources): rea
   }
   writeSettings(file, text, 0o600)
   const proxy = proxyIn(variables, 'HTTPS_PROXY')
+  const keptProxies = kept.filter((name) => name !== 'NO_PROXY')
   return [
     proxy === undefined
       ? `only plain HTTP takes a proxy, since HTTPS_PROXY is not set (${proxyFile})`
       : `pulls, buckets, ACME and OpenID take the proxy ${proxy.host} (${proxyFile})`,
+    ...keptProxies.map((name) => `${name} stays ${proxyIn(variables, name)?.host}; set it empty to remove it`),
   ]
 }
 

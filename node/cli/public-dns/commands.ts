@@ -25,6 +25,7 @@ import {
   statusData,
 } from '../../public-dns/model/status.ts'
 import { confirmed, type YesFlag } from '../confirming.ts'
+import { warnOfDropped } from '../settings/dropped.ts'
 import { badArgument } from '../errors.ts'
 import type { ClientCall } from '../kube-client.ts'
 import { poll, pollUntil } from '../polling.ts'
@@ -32,7 +33,7 @@ import { table } from '../table.ts'
 import type { JsonFlag } from '../verb.ts'
 import { dnsNotChanged, dnsNotSetUp } from './errors.ts'
 import type { DnsSetupFlags } from './flags.ts'
-import { asDnsName, settingsFromFlags } from './settings.ts'
+import { asDnsName, droppedFromDns, settingsFromFlags } from './settings.ts'
 
 const waiting = { everyMs: 200, timeoutMs: 90_000 }
 /** The tests of a domain take ten writes, and some providers need several seconds for each. */
@@ -115,6 +116,7 @@ export async function setup({ context, client, flags }: ClientCall<readonly [], 
   if (![rfc2136, ...testedProviders].includes(settings.provider))
     context.err(`warning: Shoal has not been tested with ${settings.provider}. Keep an export of your zone.`)
   await change(client, secret, settings)
+  warnOfDropped(context, droppedFromDns(before, settings))
   for (const domain of before.domains.filter((one) => domainOf(one, settings.domains) === undefined))
     context.err(`warning: the records in ${domain} are no longer updated. To keep a domain, repeat its --domain.`)
   context.out(`Shoal now manages the DNS records of hosts in ${settings.domains.join(', ')}.`)

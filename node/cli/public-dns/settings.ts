@@ -7,6 +7,7 @@ import { linesOf, savedText } from '../../base/saved-text.ts'
 import { failureCode } from '../../platform/failures.ts'
 import { type DnsSettings, maxTtlSeconds, readDnsSettings, rfc2136 } from '../../public-dns/model/settings.ts'
 import { domainOf } from '../../public-dns/model/status.ts'
+import { droppedSettings } from '../settings/dropped.ts'
 import { badArgument } from '../errors.ts'
 import { askHidden } from '../passphrase.ts'
 import { type CliContext, flagName, secondsFlag } from '../verb.ts'
@@ -51,6 +52,15 @@ async function withToken(settings: DnsSettings): Promise<DnsSettings> {
     expected: '--token-file, SHOAL_DNS_TOKEN, or an interactive terminal',
   })
 }
+
+/** What a change of the settings has dropped, by flags. Domains have a warning of their own. */
+export const droppedFromDns = (before: DnsSettings, after: DnsSettings): readonly string[] =>
+  droppedSettings([
+    ['--token-file', before.token, after.token],
+    ['--options-file', [...before.options.keys()], [...after.options.keys()]],
+    ['--name-server', before.nameServer, after.nameServer],
+    ['--zone', before.zones, after.zones],
+  ])
 
 /** The settings after this command line. The credentials of one provider are never carried over to another. */
 export async function settingsFromFlags(

@@ -6,6 +6,7 @@ import type { Json, JsonObject } from '../../objects/json.ts'
 import { authenticationSetting, teamPaths } from '../../objects/team/settings.ts'
 import { certificatesIn } from '../acme/settings.ts'
 import type { Connection } from '../deploying/connection.ts'
+import { droppedSettings, warnOfDropped } from '../settings/dropped.ts'
 import { badArgument } from '../errors.ts'
 import { mergeKubeconfig, ownKubeconfig } from '../merging.ts'
 import { table } from '../table.ts'
@@ -42,41 +43,63 @@ function simpleConfiguration({ url, clientId, ca, usernameClaim, groupsClaim }: 
   )
 }
 
-/** Whether flags could have made this configuration: then nothing is lost if other flags replace it. */
-function isSimple(text: string): boolean {
-  const [first] = objectsIn(asJson(load(text)), 'jwt')
-  return (
-    text ===
-    simpleConfiguration({
-      url: stringIn(first, 'issuer', 'url'),
-      clientId: stringsIn(first, 'issuer', 'audiences')[0] ?? '',
-      ca: stringIn(first, 'issuer', 'certificateAuthority').trim(),
-      usernameClaim: stringIn(first, 'claimMappings', 'username', 'claim'),
-      groupsClaim: stringIn(first, 'claimMappings', 'groups', 'claim'),
-    })
-  )
+/** The flags that make this configuration; undefined if it has more than flags can say. */
+function simpleIn(text: string | undefined): Simple | undefined {
+  const [first] = objectsIn(asJson(load(text ?? '{}')), 'jwt')
+  const simple = {
+    url: stringIn(first, 'issuer', 'url'),
+    clientId: stringsIn(first, 'issuer', 'audiences')[0] ?? '',
+    ca: stringIn(first, 'issuer', 'certificateAuthority').trim(),
+    usernameClaim: stringIn(first, 'claimMappings', 'username', 'claim'),
+    groupsClaim: stringIn(first, 'claimMappings', 'groups', 'claim'),
+  }
+  return text === simpleConfiguration(simple) ? simple : undefined
 }
 
+const usualClaims = { usernameClaim: 'email', groupsClaim: 'groups' }
+
+/** What a change from one such configuration to another has dropped, by flags. */
+function droppedFrom(before: Simple | undefined, after: Simple | undefined): readonly string[] {
+  if (before === undefined || after === undefined) return []
+  const chosen = (one: Simple, claim: keyof typeof usualClaims): string =>
+    one[claim] === usualClaims[claim] ? '' : one[claim]
+  return droppedSettings([
+    ['--ca', before.ca, after.ca],
+    ['--username-claim', chosen(before, 'usernameClaim'), chosen(after, 'usernameClaim')],
+    ['--groups-claim', chosen(before, 'groupsClaim'), chosen(after, 'groupsClaim')],
+  ])
+}
+
+/** A client's secret is stored under its issuer and ID, so a client with another of the two has none. */
+function lostSecrets(before: Json, after: Json): readonly string[] {
+  const count = (status: Json): number =>
+    objectsIn(status, 'providers').filter((one) => isTrue(one, 'hasClientSecret')).length
+  return count(after) < count(before) ? ['--client-secret-file'] : []
+}
+
+/** Flags that are left out keep their values, unless the issuer is another one. */
 function wantedConfiguration(file: string | undefined, flags: OidcSetupFlags, present: string | undefined): string {
   const refuse = (expected: string): Error => badArgument.make({ argument: 'oidc setup', expected })
   const hasFlags = providerFlags.some((flag) => flags[flag] !== undefined)
   if (file !== undefined && hasFlags) throw refuse('either a file, or flags that describe the provider')
   if (file !== undefined) return textOfFile(file)
   if (!hasFlags && present !== undefined && flags.scopes !== undefined) return present
-  const [url, clientId] = [flags.issuer, flags.clientId]
+  const simple = simpleIn(present)
+  const kept = hasFlags && (flags.issuer ?? simple?.url) === simple?.url ? simple : undefined
+  const [url, clientId] = [flags.issuer ?? kept?.url, flags.clientId ?? kept?.clientId]
   if (url === undefined || clientId === undefined)
     throw refuse('--issuer and --client-id, or a file with an AuthenticationConfiguration')
-  if (present !== undefined && !isSimple(present))
+  if (present !== undefined && simple === undefined)
     throw refuse(
       'a file, since the cluster has rules that flags would drop. `shoal oidc config` prints the current one',
     )
-  const ca = certificatesIn(flags.ca ?? '')
+  const ca = flags.ca === undefined ? (kept?.ca ?? '') : certificatesIn(flags.ca)
   return simpleConfiguration({
     url,
     clientId,
     ca,
-    usernameClaim: flags.usernameClaim ?? 'email',
-    groupsClaim: flags.groupsClaim ?? 'groups',
+    usernameClaim: flags.usernameClaim ?? (kept ?? usualClaims).usernameClaim,
+    groupsClaim: flags.groupsClaim ?? (kept ?? usualClaims).groupsClaim,
   })
 }
 
@@ -154,6 +177,9 @@ export async function setUpProviders(
 ): Promise<void> {
   const { server } = connection
   const before = await askProviders(connection)
+  const stored = async (): Promise<Simple | undefined> =>
+    simpleIn((await readSetting(connection.client, settingName))?.[fileKey])
+  const earlier = await stored()
   const secretFile = flags.clientSecretFile
   if (secretFile === undefined) {
     await writeConfiguration(connection, file, flags)
@@ -167,6 +193,8 @@ export async function setUpProviders(
     await setUpWithSecret(connection, readClientSecret(secretFile), flags)
   }
   const status = await askProviders(connection)
+  const secrets = secretFile === undefined ? lostSecrets(before, status) : []
+  warnOfDropped(context, [...droppedFrom(earlier, await stored()), ...secrets])
   context.out(`The configuration is in effect on all nodes.\n\n${statusText(status, server)}`)
   if (objectsIn(status, 'providers').length === 0) return
   const binding = `kubectl create clusterrolebinding team --clusterrole view --group ${file === undefined ? prefix : ''}GROUP`
