@@ -15,6 +15,8 @@ import { notKeptAnnotation } from '../../objects/volumes/deleted.ts'
 import { folderIn } from '../../objects/volumes/host-folders.ts'
 import { fillNested } from '../../objects/volumes/replacement.ts'
 import { restoreRefused } from './errors.ts'
+import { repinned } from '../restoring/pins.ts'
+import { typed } from '../restoring/volumes.ts'
 import { claimNamed, nodeNamed, volumesNamed } from '../state/objects.ts'
 import { cloneOfAnnotation, isClone } from '../state/transient.ts'
 import { type ClonePlan, type CloneVolume, planClone } from './clone-plan.ts'
@@ -35,6 +37,8 @@ export function nodeFor({ store, name }: ProjectParts, { node, title }: CloneVol
   throw restoreRefused.make({ namespace: title, reasons: [`${node || name} is cordoned or down`] })
 }
 
+const removal = (clone: string): string => `\`shoal undeploy ${clone} --volumes\``
+
 /** Whether the clone has been begun. Throws SHOAL_RESTORE_REFUSED if its namespace is anything else. */
 async function isBegun({ client }: ProjectParts, project: SavedProject, as: string): Promise<boolean> {
   const present = await client.resource(types.namespaces).get(as).catch(ifNotFound(undefined))
@@ -44,8 +48,7 @@ async function isBegun({ client }: ProjectParts, project: SavedProject, as: stri
   const origin = annotations?.[cloneOfAnnotation]
   if (deletionTimestamp !== undefined) throw refused(`${as} is still being deleted`)
   if (!isClone(present)) throw refused(`${as} exists; choose another name`)
-  if (origin !== project.id)
-    throw refused(`${as} is a clone of ${origin}; run \`kubectl delete namespace ${as}\` first`)
+  if (origin !== project.id) throw refused(`${as} is a clone of ${origin}; run ${removal(as)} first`)
   return true
 }
 
@@ -104,9 +107,12 @@ export async function createClone(
   await client.resource(priorityClasses).create(clonePriority).catch(ifAlreadyExists(undefined))
   const namespace = await namespaces.get(as)
   for (const [at, volume] of plan.volumes.entries()) await createVolume(parts, namespace, volume, at)
+  // The data of a node that is gone has come to this one.
+  const present = (node: string): string => (nodeNamed(parts.store, node) === undefined ? parts.name : node)
   for (const { type, object } of plan.objects) {
     const resource = client.resource(type)
-    const created = await resource.create(object).catch(ifAlreadyExists(undefined))
+    const placed = repinned(`${type.group || 'core'}/${type.resource}`, JSON.parse(JSON.stringify(object)), present)
+    const created = await resource.create(typed(placed)).catch(ifAlreadyExists(undefined))
     // The cluster may have been first with the default account, which then lacks its pull secrets.
     if (created === undefined && type.kind === 'ServiceAccount')
       await resource.patch(object.metadata.name ?? '', as, object)
@@ -148,7 +154,7 @@ export async function restoreClone(
       ...(plan.leftOut.length === 0 ? [] : [`left out: ${plan.leftOut.join(', ')}`]),
       ...gaps.map((gap) => `${gap}, so it starts empty`),
       ...folders.map(({ title, claim }) => `${as}/${claim.metadata.name} takes the place of ${title}`),
-      ...(kept.length === 0 ? [] : [`${keptNote}. For a fresh clone, run \`kubectl delete namespace ${as}\` first`]),
+      ...(kept.length === 0 ? [] : [`${keptNote}. For a fresh clone, run ${removal(as)} first`]),
     ],
     failed: [],
     workloads: plan.objects

@@ -14,6 +14,7 @@ import { NamedImages } from '../images/named.ts'
 import type { RestoredImages } from '../images/restoring.ts'
 import { awaitedCopyOf, type Data } from '../restoring/data.ts'
 import { type Candidate, kinshipOf } from '../restoring/order.ts'
+import { claimNamesOf, hasPodSpec, pinsOf, repinned } from '../restoring/pins.ts'
 import { placeOf } from '../restoring/staying.ts'
 import { typed } from '../restoring/volumes.ts'
 import { scheduleSecret } from '../schedule.ts'
@@ -43,6 +44,8 @@ export class RestoredData {
   /** Claims of an earlier run that still wait for their data. */
   readonly #resumed: RestoredVolume[] = []
   #used: ReadonlySet<string> | undefined
+  /** The nodes for the claims of workloads that are pinned anew, by the keys of the claims. */
+  readonly #pinned = new Map<string, string>()
   /** Those of the objects that are restored. */
   readonly images = new NamedImages()
   /** Claims that the backup has data of, and that are there. */
@@ -58,7 +61,8 @@ export class RestoredData {
   }
 
   /** Looks for the data of the claims among the candidates; answers the candidates with the keys of what was found. */
-  async find(candidates: readonly Candidate[]): Promise<readonly Candidate[]> {
+  async find(selected: readonly Candidate[]): Promise<readonly Candidate[]> {
+    const candidates = this.#repinned(selected)
     const { backup, store } = this.#view
     const has = (key: string): boolean => store.get(key) !== undefined
     const present = new Map(subjectsIn(store).map(({ claim, volume }) => [claim, volume]))
@@ -116,11 +120,32 @@ export class RestoredData {
     for (const { name, fields } of this.#finder.used) await saveSecret(client, name, fields)
   }
 
+  /** Pins workloads to the nodes that replace theirs. */
+  #repinned(candidates: readonly Candidate[]): readonly Candidate[] {
+    const replacements = this.folders.replacements()
+    if (replacements.size === 0) return candidates
+    return candidates.map((candidate) => {
+      const { key, place, uid, owners } = candidate
+      if (!hasPodSpec(place.resource)) return candidate
+      const before = candidate.object
+      const object = repinned(place.resource, before, (node) => replacements.get(node) ?? node)
+      if (object === before) return candidate
+      const [node, other] = pinsOf(place.resource, object)
+      if (node !== undefined && other === undefined && owners.length === 0) {
+        for (const claim of claimNamesOf(place.resource, object))
+          this.#pinned.set(`${claimsPrefix}${place.namespace}/${claim}`, node)
+        const remedy = 'Change that in its Compose file or manifest too'
+        this.folders.notes.push(`${place.namespace}/${place.name} is pinned to ${node} from now on. ${remedy}`)
+      }
+      return { key, place, uid, owners, object }
+    })
+  }
+
   /** The node of the claim under this key; undefined if its Pod decides. */
   #nodeFor(key: string, volume: PersistentVolume | undefined): string | undefined {
-    const withFolders = this.folders.nodeFor(placeOf(key).namespace, volume && homeOf(volume))
+    const chosen = this.#pinned.get(key) ?? this.folders.nodeFor(placeOf(key).namespace, volume && homeOf(volume))
     // One that no Pod would ask for is not left waiting on a place that may be gone by then.
-    return withFolders ?? (this.#isUsed(key.slice(claimsPrefix.length)) ? undefined : this.#view.peer)
+    return chosen ?? (this.#isUsed(key.slice(claimsPrefix.length)) ? undefined : this.#view.peer)
   }
 
   /** The volume that the claim had, or its placeholder. */

@@ -65,7 +65,7 @@ export class RestoredFolders {
    */
   async plan(restored: ReadonlySet<string>): Promise<void> {
     const { backup, store, peer } = this.#view
-    const replacements = new Map(this.#view.nodes?.map((given) => this.#replacementIn(given)))
+    const replacements = this.replacements()
     const uses = folderUses(objectsOf(backup)).filter(({ user }) => restored.has(user))
     if (uses.length === 0 || this.#view.skipsFolders === true) return
     this.#placed = placeFolders({
@@ -78,6 +78,11 @@ export class RestoredFolders {
     })
     for (const placed of this.#placed) await this.#planOne(placed)
     if (this.fills.length > 0) checkFoldersLevel(store)
+  }
+
+  /** The nodes that the user has chosen for those that are gone. Throws SHOAL_BAD_NODE_REPLACEMENT. */
+  replacements(): ReadonlyMap<string, string> {
+    return new Map(this.#view.nodes?.map((given) => this.#replacementIn(given)))
   }
 
   /** The node for a project's claims that were on `home`: they stay with its folders. */

@@ -15,6 +15,7 @@ import { agreedLevel } from '../../peer/writes/feature-levels.ts'
 import type { Requests } from '../handlers.ts'
 import { checkWrites } from '../undo-check.ts'
 import { cannotRehearse, originalResponds } from './errors.ts'
+import { type Unplaceable, unplaceable, withMissingNodes } from './missing-nodes.ts'
 import { respondingEndpoint, setRehearsal } from './takeover.ts'
 import { isWorkload } from './workloads.ts'
 
@@ -60,6 +61,7 @@ export class RestoreReview implements Review {
   readonly #query: Query
   #origin: OriginReport | undefined
   #workloads: readonly string[] = []
+  #unplaceable: readonly Unplaceable[] = []
   /** The missing claims that come back from a backup without volumes. */
   #unsavedClaims: readonly Candidate[] = []
 
@@ -77,13 +79,16 @@ export class RestoreReview implements Review {
       const isFilled = report.volumes?.some(({ claim }) => claim === name) === true
       return had === '' || now === undefined || now.spec?.volumeName === had || isFilled ? [] : emptyLine(name)
     })
-    return { ...report, failed: [...report.failed, ...emptied], origin: this.#origin, workloads: this.#workloads }
+    const found = { failed: [...report.failed, ...emptied], origin: this.#origin, workloads: this.#workloads }
+    return withMissingNodes(this.#parts.store, { ...report, ...found }, this.#unplaceable)
   }
 
   async selected(backup: Backup, wanted: readonly Candidate[]): Promise<void> {
     const { store, peer } = this.#parts
     const { rehearse = false, namespace, selector } = this.#query
-    this.#workloads = wanted.filter(isWorkload).map(({ key }) => key)
+    const workloads = wanted.filter(isWorkload)
+    this.#workloads = workloads.map(({ key }) => key)
+    this.#unplaceable = unplaceable(store, workloads)
     if (backup.head.volumes === undefined && this.#query['without-volumes'] !== true)
       this.#unsavedClaims = wanted.filter(({ key }) => key.startsWith(claimsPrefix) && store.get(key) === undefined)
     const rehearsed = rehearsalIn(store)

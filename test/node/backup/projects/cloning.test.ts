@@ -35,6 +35,6 @@ describe('backup / projects / cloning', () => {
       .patch(filled, undefined, { metadata: { annotations: { [copiedAt]: copy.at } } })
     const { notes, volumes } = await restore()
     deepEqual(volumes, [{ claim: 'test/files', at: copy.at }])
-    match(notes.join(), /kept with its changes: db\. .*kubectl delete namespace test/)
+    match(notes.join(), /kept with its changes: db\. .*shoal undeploy test --volumes/)
   })
 })
