@@ -71,6 +71,8 @@ export interface VolumeStatus {
   readonly sizeBytes?: number | undefined
   /** Absent if it is to have none. */
   readonly copy?: CopyStatus | undefined
+  /** Its node had its folder, and does not find it now. */
+  readonly isMissing?: true
   /** It was recovered from a copy, and the volume that it replaced is still set aside. */
   readonly isRecovered?: true
   /** Its disk was set back, and copies with newer data are kept. */

@@ -2,12 +2,17 @@
 import type { BackupStatus } from '../base/control.ts'
 import type { CopyStatus, VolumesStatus, VolumeStatus } from '../base/volume-status.ts'
 import { shortDuration } from '../objects/times.ts'
+import { isMachineVolume } from '../objects/volumes/host-folders.ts'
 import { copyFindings } from '../why/volumes/overview.ts'
 import { sizeText } from './sizes.ts'
 import { table } from './table.ts'
 
 /** Beyond so many, `status` and `doctor` only count volumes. */
 const listedMost = 10
+
+/** Leaves out the empty volumes that only keep projects on the nodes of their host folders. */
+export const withoutInternal = <T extends Pick<VolumeStatus, 'claim' | 'sizeBytes'>>(all: readonly T[]): readonly T[] =>
+  all.filter(({ claim, sizeBytes }) => !isMachineVolume(claim, sizeBytes))
 
 /** A size that may not be measured yet. */
 export const sizeCell = (sizeBytes: number | undefined): string => (sizeBytes === undefined ? '-' : sizeText(sizeBytes))
@@ -60,12 +65,15 @@ export function complaintLines(volumes: VolumesStatus): readonly string[] {
 }
 
 /** A table of the volumes, and what else lies on the peers. Without `isWhole` the table has only the first few. */
-export function volumeLines({ used, setAside, deleted }: VolumesStatus, isWhole: boolean): readonly string[] {
+export function volumeLines(volumes: VolumesStatus, isWhole: boolean): readonly string[] {
+  const used = withoutInternal(volumes.used)
+  const setAside = withoutInternal(volumes.setAside)
+  const deleted = withoutInternal(volumes.deleted)
   const listed = isWhole ? used : used.slice(0, listedMost)
-  const rows = listed.map(({ claim, peer, sizeBytes, copy }) => [
+  const rows = listed.map(({ claim, peer, sizeBytes, copy, isMissing }) => [
     claim,
     peer,
-    sizeCell(sizeBytes),
+    isMissing === true ? 'MISSING' : sizeCell(sizeBytes),
     copyCell(copy),
     copy?.holders.join(', ') || '-',
     trialCell(copy),

@@ -78,7 +78,10 @@ export const volumeInUse = defineError<{ claim: string; pods: readonly string[] 
 export const peerHoldsVolumes = defineError<{ peer: string; claims: readonly string[] }>({
   code: 'SHOAL_PEER_HOLDS_VOLUMES',
   message: ({ peer, claims }) => `${peer} has data that no other node has: the volumes of ${claims.join(', ')}`,
-  remedy: 'The node has not left, because these volumes cannot be moved. Back them up or delete them (`shoal volume list`, `kubectl get pv`), or recover them from a copy (`shoal volume recover`). With --force, the node leaves anyway: the data stays on its disk, where Pods cannot use it.',
+  remedy: 'The node has not left, because these volumes cannot be moved. Back them up or delete them '
+    + '(`shoal volume list`, `shoal volume delete`, `kubectl get pv`), or recover them from a copy '
+    + '(`shoal volume recover`). For a host folder, copy it to another node and pin its service there, or deploy the '
+    + 'project without it. With --force, the node leaves anyway: the data stays on its disk, where Pods cannot use it.',
 })
 
 export const peerLives = defineError<{ peer: string }>({

@@ -1,7 +1,7 @@
 // Why a volume claim cannot be used: its class, its volume, the Node that has the volume, or the Pods that keep it from
 // going; and what is wrong with its copies. Pure.
 import { broken, note, waiting } from '../base/findings/finding.ts'
-import type { PersistentVolumeClaim, Pod } from '../objects/generated/core-v1.ts'
+import type { PersistentVolume, PersistentVolumeClaim, Pod } from '../objects/generated/core-v1.ts'
 import type { StorageClass } from '../objects/generated/storage-v1.ts'
 import { isPodTerminal } from '../objects/pods/lifecycle.ts'
 import { isUnreachable } from '../objects/pods/tolerations.ts'
@@ -10,6 +10,7 @@ import { defaultClassOf, ownProvisioner, ownRefusal } from '../objects/volumes/c
 import { ageWords, newestCopy, progressOf, requestOf } from '../copies/api.ts'
 import { classNameOf, homeOf, isDelayed, selectedNodeOf } from '../objects/volumes/matching.ts'
 import { copyCauses } from './volumes/copies.ts'
+import { volumeStatusOf } from './volumes/overview.ts'
 import { rollbackCauses } from './volumes/rollback.ts'
 import { hasLasted, subjectOf } from './answer.ts'
 import type { Answer, Cause } from './answer.ts'
@@ -127,6 +128,19 @@ function causesOf(claim: PersistentVolumeClaim, world: World): readonly Cause[] 
   return claim.status?.phase === 'Bound' ? homeCauses(claim, world) : [pendingCause(claim, world)]
 }
 
+/** Its Pods have the kubelet's word on this, but a stopped service has no Pod. */
+function missingCauses(volume: PersistentVolume | undefined, world: World): readonly Cause[] {
+  if (volume === undefined) return []
+  const { claim, peer, isMissing } = volumeStatusOf(volume, world.list(kinds.nodes) ?? [], world.nowMs)
+  if (isMissing !== true) return []
+  const otherwise =
+    newestCopy(volume) === undefined
+      ? `restore it from a backup, or start empty: \`shoal volume abandon ${claim} --force\``
+      : `start from its copy: \`shoal volume recover ${claim}\``
+  const remedy = `If its disk is not mounted, mount it. Otherwise ${otherwise}`
+  return [broken('volume-lost', `The folder of its volume is missing on ${peer}`, remedy)]
+}
+
 /** A claim as far as its Pods depend on it. */
 export function whyClaimUnusable(claim: PersistentVolumeClaim, world: World): Answer {
   const { spec, status } = claim
@@ -141,6 +155,7 @@ export function whyClaimUnusable(claim: PersistentVolumeClaim, world: World): An
 export function whyClaim(claim: PersistentVolumeClaim, world: World): Answer {
   const answer = whyClaimUnusable(claim, world)
   const volume = ownVolumeOf(claim, world)
-  const causes = answer.causes.length > 0 ? answer.causes : copyCauses(volume, world)
+  const causes =
+    answer.causes.length > 0 ? answer.causes : [...missingCauses(volume, world), ...copyCauses(volume, world)]
   return { ...answer, causes: [...causes, ...rollbackCauses(volume, world.nowMs), ...setAsideCauses(claim, world)] }
 }

@@ -2,7 +2,7 @@
 import { about, waiting } from '../base/findings/finding.ts'
 import type { PersistentVolume, PersistentVolumeClaim } from '../objects/generated/core-v1.ts'
 import { homeOf } from '../objects/volumes/matching.ts'
-import { isSetAside } from '../objects/volumes/set-aside.ts'
+import { isSetAside, isSetAsideByRestore } from '../objects/volumes/set-aside.ts'
 import { ageWords, progressOf, setAsideAt, setAsideOf } from '../copies/api.ts'
 import { subjectOf } from './answer.ts'
 import type { Answer, Cause } from './answer.ts'
@@ -41,7 +41,9 @@ function causeOf(volume: PersistentVolume, world: World): Cause {
 
 /** A cause for each volume that the claim has set aside. It also says if a copy took that volume's place. */
 export function setAsideCauses(claim: PersistentVolumeClaim, world: World): readonly Cause[] {
-  return setAsideOf(claim, undecidedVolumes(world)).map((aside) => {
+  // What the user has replaced on purpose is no problem. `shoal status` and `shoal volume list` show it.
+  const unasked = setAsideOf(claim, undecidedVolumes(world)).filter((aside) => !isSetAsideByRestore(aside))
+  return unasked.map((aside) => {
     const found = about(`set aside ${aside.metadata.name}`, causeOf(aside, world))
     const volume = ifThere(world.get(kinds.volumes, '', claim.spec?.volumeName ?? ''))
     if (volume === undefined || !isRecoveryOf(aside, volume)) return found

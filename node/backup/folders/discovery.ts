@@ -26,7 +26,14 @@ export interface FolderUse extends HostFolder {
   readonly isPinned: boolean
 }
 
-const workloadResources = ['apps/deployments', 'apps/statefulsets', 'apps/daemonsets', 'batch/jobs', 'batch/cronjobs']
+/** The resources in whose objects folders are found. */
+export const workloadResources = [
+  'apps/deployments',
+  'apps/statefulsets',
+  'apps/daemonsets',
+  'batch/jobs',
+  'batch/cronjobs',
+]
 
 /** The namespaces whose Pods may not mount host paths. Pod Security only warns of a workload that names one. */
 function confinedNamespaces(objects: ObjectsUnder): ReadonlySet<string | undefined> {

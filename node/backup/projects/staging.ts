@@ -27,10 +27,11 @@ import {
   folderVolume,
   type HostFolder,
   hostFolderOf,
+  isMachineClaim,
   pathsOverlap,
 } from '../../objects/volumes/host-folders.ts'
 import { homeOf } from '../../objects/volumes/matching.ts'
-import { isSetAside, setAside } from '../../objects/volumes/set-aside.ts'
+import { isSetAside, restoreSettingAside } from '../../objects/volumes/set-aside.ts'
 import { restoreRefused } from './errors.ts'
 import { claimNamed, claimsPrefix, nodeNamed, volumesNamed } from '../state/objects.ts'
 import { holdKey, stagedAnnotation } from '../state/transient.ts'
@@ -62,13 +63,13 @@ function usableNode({ store }: ProjectParts, project: SavedProject, name: string
   throw refused(project, `it has data on ${name}, which is down, cordoned or not in this cluster`)
 }
 
-/** Undefined for a claim that is gone: it comes back with the other objects. */
+/** Undefined for a claim that never has data, and for one that is gone: it comes back with the other objects. */
 function forClaim(parts: ProjectParts, project: SavedProject, title: string, copy: Copy): PersistentVolume | undefined {
   const claim = claimNamed(parts.store, title)
   const saved = savedClaims(project).find(({ metadata }) => `${project.namespace}/${metadata.name}` === title)
   const { volumeName = '' } = (claim ?? saved)?.spec ?? {}
   const present = volumeNamed(parts, volumeName)
-  if (claim === undefined && present === undefined) return undefined
+  if (claim === undefined ? present === undefined : isMachineClaim(claim)) return undefined
   if (claim === undefined)
     throw refused(project, `${title} is deleted, but its volume is not; restore without --replace-data first`)
   if (present === undefined) throw refused(project, `${title} has no storage yet; delete it first`)
@@ -87,7 +88,7 @@ function forClaim(parts: ProjectParts, project: SavedProject, title: string, cop
     ...made.metadata.annotations,
     ...fillingFrom([copy]),
     [replaces]: volumeName,
-    [setAside]: timestamp(parts.clock.wallMs()),
+    ...restoreSettingAside(timestamp(parts.clock.wallMs())),
     [stagedAnnotation]: project.namespace,
   }
   return { ...made, metadata: { ...made.metadata, labels: present.metadata.labels, annotations } }

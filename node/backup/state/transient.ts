@@ -1,14 +1,14 @@
 // What exists only for the restore of one project, and belongs in no backup: clones, which an older cluster would start
 // without isolation, staged volumes, and the quota that keeps a project stopped.
-import type { Namespace, PersistentVolume } from '../../objects/generated/core-v1.ts'
-import { hasIsolatedLabel } from '../../objects/services/isolated.ts'
+import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
 import type { StateReader } from '../../store/types.ts'
+import { isClone } from '../model/clones.ts'
 import { holdName } from '../model/report.ts'
 import type { Subject } from '../volumes/saving.ts'
 import { claimsPrefix, objectAt, subjectsIn, volumesNamed, volumesPrefix } from './objects.ts'
 
-/** On the namespace of a clone: the project and backup that it is made from. */
-export const cloneOfAnnotation = 'shoal.dev/clone-of'
+export { cloneOfAnnotation, isClone } from '../model/clones.ts'
+
 /** On a volume until the switch: the namespace whose data it is to become. */
 export const stagedAnnotation = 'shoal.dev/staged-for'
 
@@ -16,10 +16,6 @@ const namespacesPrefix = '/registry/core/namespaces/'
 
 /** Where that quota lies. */
 export const holdKey = (namespace: string): string => `/registry/core/resourcequotas/${namespace}/${holdName}`
-
-/** Whether the namespace is that of a clone. */
-export const isClone = (namespace: Namespace | undefined): boolean =>
-  hasIsolatedLabel(namespace) && namespace?.metadata.annotations?.[cloneOfAnnotation] !== undefined
 
 const isStaged = ({ metadata }: PersistentVolume): boolean => metadata.annotations?.[stagedAnnotation] !== undefined
 

@@ -7,6 +7,7 @@ import { passphraseHeader, placeHeader, type RestoredVolume, type RestoreReport 
 import { messageOf } from '../../base/errors.ts'
 import { originalResponds } from '../../control/restoring/errors.ts'
 import { controlRoutes } from '../../control/routes.ts'
+import { isMachineVolume } from '../../objects/volumes/host-folders.ts'
 import type { Source } from '../backup-places.ts'
 import { confirmed } from '../confirming.ts'
 import { unknownRouteCode } from '../control-client.ts'
@@ -34,7 +35,7 @@ const restoreFlags = [
   ['--keys', "also restore the cluster's keys, so that kubeconfigs and tokens from before the backup keep working"],
   ['--without-secrets', 'skip Secrets that this cluster cannot decrypt'],
   ['--without-volumes', 'create volumes empty if the backup lacks their data'],
-  ['--node <old=new>', 'restore the host folders of a lost node on this node; repeatable', 'repeatable'],
+  ['--node <old=new>', "restore a lost node's host folders and pinned services on this one; repeatable", 'repeatable'],
   ['--rehearse', 'keep this new cluster passive until `shoal promote`, so that it can run beside the original'],
   ['--replace', 'take over from the cluster that made the backup, including its DNS records'],
   ['--yes', 'do not ask for confirmation before overwriting existing objects'],
@@ -85,7 +86,7 @@ export function describeRestore(report: RestoreReport, isTrial: boolean): readon
     ...shown,
     ...(hidden > 0 ? [`and ${hidden} more`] : []),
     ...notes,
-    ...volumes.map((volume) => dataLine(volume, would)),
+    ...volumes.filter(({ claim }) => !isMachineVolume(claim)).map((volume) => dataLine(volume, would)),
     ...(volumes.length > 0 && !isOther && report.isProject !== true ? [migrationNote] : []),
     summary,
     ...failed.map((line) => `not restored: ${line}`),

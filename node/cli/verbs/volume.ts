@@ -24,7 +24,9 @@ const areOfProjects = (volumes: readonly ListedVolume[]): boolean =>
 const about = (volume: ListedVolume, line: string): string => (areOfProjects([volume]) ? inProjectTerms(line) : line)
 
 /** The list in words. */
-export function describeVolumes(volumes: readonly ListedVolume[]): readonly string[] {
+export function describeVolumes(all: readonly ListedVolume[]): readonly string[] {
+  // One whose node is gone keeps its project from starting, and the user needs its name.
+  const volumes = all.filter(({ isInternal, peerState }) => isInternal !== true || /gone|removed/.test(peerState))
   if (volumes.length === 0) return ['There are no volumes.']
   const rows = volumes.map((one) => [
     one.claim, one.phase, one.size, one.storageClass || '-', one.peer === '' ? '-' : peerWords(one.peer, one.peerState),

@@ -1,14 +1,16 @@
 // The steps with which `shoal leave` drains a node before it is removed. Each step starts from the API objects, so any
 // full peer can take the next one, and a drain that stops halfway leaves every service running.
+import { unusedFolders } from '../../backup/folders/unused.ts'
 import type { Clock } from '../../base/clock.ts'
 import type { DrainReport, DrainWait } from '../../base/control.ts'
 import type { Client } from '../../client/client.ts'
 import { ApiError, ifNotFound, isConflict, isNotFound } from '../../client/errors.ts'
 import { evictPod } from '../../client/eviction.ts'
 import { keyOf } from '../../client/object-cache.ts'
-import { nodes, podDisruptionBudgets, pods } from '../../client/resource-types.ts'
+import { nodes, persistentVolumes, podDisruptionBudgets, pods } from '../../client/resource-types.ts'
 import type { Node, Pod } from '../../objects/generated/core-v1.ts'
 import { awaitsSuccessor, isLeavingNode, leavingAnnotation } from '../../objects/pods/shutdown.ts'
+import { type HostFolder, hostFolderOf } from '../../objects/volumes/host-folders.ts'
 import { parseObject } from '../../peer/records.ts'
 import { publishedTtlMs } from '../../public-dns/model/status.ts'
 import type { DrainRequest } from '../routes.ts'
@@ -73,14 +75,18 @@ async function evict(client: Client, pod: Pod): Promise<DrainWait> {
   return endOf(pod)
 }
 
+const staysBehind = ({ node, path }: HostFolder): string =>
+  `the host folder ${path} stays on the disk of ${node}. No project uses it any more.`
+
 async function check(client: Client, view: DrainView): Promise<DrainReport> {
   const movable = (await movableAt(client, view.name)).map(keyOf)
   const { items: budgets } = await client.resource(podDisruptionBudgets).list()
+  const unused = await unusedFolders(client, view.name, (await client.resource(persistentVolumes).list()).items)
   const obstacles = [...obstaclesOf(view), ...budgetObstacles(view.pods, movable, budgets)]
   return {
     claims: (await claimsAt(client, view.name)).filter((claim) => !movable.includes(claim)),
     obstacles: obstacles.length > 0 ? obstacles : roomObstacles(view, (await client.resource(pods).list()).items),
-    warnings: warningsOf(view),
+    warnings: [...warningsOf(view), ...unused.flatMap((volume) => hostFolderOf(volume) ?? []).map(staysBehind)],
   }
 }
 

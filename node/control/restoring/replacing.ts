@@ -2,17 +2,21 @@
 // and lets it start. Each request goes on from what the cluster's objects say, so the command can be repeated.
 import { randomUUID } from 'node:crypto'
 import { delay } from '../../base/clock.ts'
-import type { RestoreReport } from '../../base/control.ts'
+import { type RestoreReport, socketCaller } from '../../base/control.ts'
 import { messageOf } from '../../base/errors.ts'
 import { ifAlreadyExists, ifNotFound } from '../../client/errors.ts'
 import { deployments, pods, replicaSets } from '../../client/resource-types.ts'
 import { replaces } from '../../copies/api.ts'
 import type { ProjectObject } from '../../deploy/convert/types.ts'
+import { historyUnreadable } from '../../deploy/history/errors.ts'
+import { objectRefused } from '../../deploy/rollout/errors.ts'
 import { isVolume, keyOf, projectOf, typeOf } from '../../deploy/rollout/kinds.ts'
 import { withLock } from '../../deploy/rollout/lock.ts'
 import { readObjects } from '../../deploy/rollout/reading.ts'
 import { pause, type Session, sessionOf } from '../../deploy/rollout/session.ts'
+import type { ConfigMap } from '../../objects/generated/core-v1.ts'
 import { controllerOf } from '../../objects/pods/owners.ts'
+import { parseRecord, type ProjectRecord, recordName } from '../../objects/pods/project-record.ts'
 import { asNew } from '../../objects/returning/as-new.ts'
 import { folderIn } from '../../objects/volumes/host-folders.ts'
 import { restoreRefused, switchUnfinished } from '../../backup/projects/errors.ts'
@@ -20,7 +24,7 @@ import { type Candidate, kinshipOf } from '../../backup/restoring/order.ts'
 import { placeOf, staysAway } from '../../backup/restoring/staying.ts'
 import { typed } from '../../backup/restoring/volumes.ts'
 import { volumesLookMs } from '../../backup/state/limits.ts'
-import { claimNamed } from '../../backup/state/objects.ts'
+import { claimNamed, objectAt } from '../../backup/state/objects.ts'
 import type { RestoreWish } from '../../backup/state/restore-wish.ts'
 import { restoreObjects, type RestoringParts } from '../../backup/state/restoring.ts'
 import { namespaceKey } from '../../backup/state/writes.ts'
@@ -34,6 +38,7 @@ import {
   stagedFor,
   stagingState,
 } from '../../backup/projects/staging.ts'
+import { isOfHistory, recordRestore } from './history.ts'
 import { checkReverted } from './review.ts'
 import { awaitFolders, release, switchData, switchedTo } from './switching.ts'
 
@@ -41,11 +46,20 @@ import { awaitFolders, release, switchData, switchedTo } from './switching.ts'
 const stagingWaitMs = 30_000
 const observedMs = 60_000
 
-/** An ordinary restore of all but the Pods, which the quota would refuse, and the data that is staged. */
-function revertObjects(parts: RestoringParts, { backup }: SavedProject, wish: RestoreWish): Promise<RestoreReport> {
-  const entries = backup.entries.filter(
-    ({ key, object = {} }) => placeOf(key).resource !== 'core/pods' || staysAway(placeOf(key), object) !== undefined,
-  )
+const recordKey = (namespace: string): string => `/registry/core/configmaps/${namespace}/${recordName}`
+
+const recordIn = ({ store }: RestoringParts, namespace: string): ProjectRecord | undefined =>
+  parseRecord(objectAt<ConfigMap>(store, recordKey(namespace)) ?? {})
+
+/** An ordinary restore of all but the Pods, which the quota would refuse, the history, and the data that is staged. */
+function revertObjects(parts: RestoringParts, project: SavedProject, wish: RestoreWish): Promise<RestoreReport> {
+  const { backup, namespace } = project
+  const keepsHistory = (recordIn(parts, namespace)?.revisions.length ?? 0) > 0
+  const entries = backup.entries.filter(({ key, object = {} }) => {
+    const place = placeOf(key)
+    if (keepsHistory && isOfHistory(place.resource, place.name)) return false
+    return place.resource !== 'core/pods' || staysAway(place, object) !== undefined
+  })
   const volumes = backup.volumes.filter(
     ({ claim }) => folderIn(claim) === undefined && claimNamed(parts.store, claim) === undefined,
   )
@@ -53,10 +67,17 @@ function revertObjects(parts: RestoringParts, { backup }: SavedProject, wish: Re
 }
 
 /** What was deployed since the backup. It would run on data that is too old for it, or pass for a finished migration. */
-async function deployedSince(session: Session, { objects }: SavedProject): Promise<readonly ProjectObject[]> {
+async function deployedSince(
+  parts: RestoringParts,
+  session: Session,
+  { objects }: SavedProject,
+): Promise<readonly ProjectObject[]> {
+  // A rollback to a later revision needs its ConfigMaps and Secrets.
+  const needed = new Set(recordIn(parts, session.namespace)?.revisions.flatMap(({ files }) => files))
   const isSaved = ({ kind, metadata }: ProjectObject): boolean =>
     objects.some(({ resource, name }) => name === metadata.name && resource.endsWith(`/${typeOf(kind).resource}`))
-  return (await readObjects(session)).filter((one) => projectOf(one) !== undefined && !isVolume(one) && !isSaved(one))
+  const own = (await readObjects(session)).filter((one) => projectOf(one) !== undefined && !isVolume(one))
+  return own.filter((one) => !isSaved(one) && !needed.has(keyOf(one)))
 }
 
 /** A rolling update would first start the newer version on the older data. Deployments recreate the sets they need. */
@@ -78,6 +99,19 @@ async function dropReplicaSets(session: Session): Promise<void> {
   }
 }
 
+/** Answers a note if that fails. A history that somebody has damaged must not keep the project stopped. */
+async function addToHistory(session: Session, { backup }: SavedProject, wish: RestoreWish): Promise<readonly string[]> {
+  const { object = {} } = backup.entries.find(({ key }) => key === recordKey(session.namespace)) ?? {}
+  const { user = socketCaller.name } = wish
+  try {
+    await recordRestore(session, { made: backup.head.made, record: parseRecord(typed(object)), user })
+    return []
+  } catch (error) {
+    if (!historyUnreadable.is(error) && !objectRefused.is(error)) throw error
+    return [`the restore is not in the history: ${error.message}`]
+  }
+}
+
 /** All between the switch and the start. */
 async function revert(
   parts: RestoringParts,
@@ -87,7 +121,7 @@ async function revert(
 ): Promise<RestoreReport> {
   const { client, namespace } = session
   await awaitFolders(parts, session)
-  for (const { kind, metadata } of await deployedSince(session, project)) {
+  for (const { kind, metadata } of await deployedSince(parts, session, project)) {
     await client
       .resource(typeOf(kind))
       .delete(metadata.name, namespace, { propagationPolicy: 'Background' })
@@ -97,8 +131,9 @@ async function revert(
   if (report.failed.length > 0) throw switchUnfinished.make({ namespace, reason: report.failed.join('; ') })
   await dropReplicaSets(session)
   await discardStaged(parts, stagedFor(parts, namespace))
+  const unrecorded = await addToHistory(session, project, wish)
   await session.checkpoint()
-  return report
+  return { ...report, notes: [...report.notes, ...unrecorded] }
 }
 
 async function start(session: Session, { objects }: SavedProject): Promise<void> {
@@ -162,7 +197,7 @@ export async function replaceProject(
   const notes = [
     ...gaps.map((gap) => `${gap}, so it keeps its present data`),
     ...staged.map((one) => asideNote(one, project)),
-    ...(await deployedSince(unlocked, project)).map((one) => `${keyOf(one)} was deployed later, and is removed`),
+    ...(await deployedSince(parts, unlocked, project)).map((one) => `${keyOf(one)} was deployed later, and is removed`),
   ]
   const completed = (report: RestoreReport): RestoreReport => ({
     ...report,

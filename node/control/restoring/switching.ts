@@ -13,7 +13,7 @@ import type { JsonObject } from '../../objects/json.ts'
 import { isPodTerminal } from '../../objects/pods/lifecycle.ts'
 import { fillModeAnnotation, folderIn, hostFolderOf } from '../../objects/volumes/host-folders.ts'
 import { filling } from '../../objects/volumes/replacement.ts'
-import { setAside } from '../../objects/volumes/set-aside.ts'
+import { restoreSettingAside, setAside, setAsideByRestore } from '../../objects/volumes/set-aside.ts'
 import { unchanged } from '../../peer/records.ts'
 import { holdName } from '../../backup/model/report.ts'
 import { restoreRefused, switchUnfinished } from '../../backup/projects/errors.ts'
@@ -76,8 +76,8 @@ function putsOf(parts: ProjectParts, staged: Staged): readonly Put[] {
   const claim = annotated(parts, claimsPrefix + staged.title, { [previousVolume]: replacedName(staged) })
   return [
     { key: claim.key, object: mapField(claim.object, 'spec', (spec) => withFields(spec, { volumeName })) },
-    annotated(parts, key, { [setAside]: undefined, [stagedAnnotation]: undefined }),
-    annotated(parts, volumesPrefix + replacedName(staged), { [setAside]: timestamp(parts.clock.wallMs()) }),
+    annotated(parts, key, { [setAside]: undefined, [setAsideByRestore]: undefined, [stagedAnnotation]: undefined }),
+    annotated(parts, volumesPrefix + replacedName(staged), restoreSettingAside(timestamp(parts.clock.wallMs()))),
   ]
 }
 

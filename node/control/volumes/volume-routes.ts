@@ -18,7 +18,8 @@ import { classNameOf, homeOf, isBound } from '../../objects/volumes/matching.ts'
 import { volumeStatusOf } from '../../why/volumes/overview.ts'
 import { isSetAside } from '../../objects/volumes/set-aside.ts'
 import { noLocalVolume, noSuchClaim, volumePeerLives } from '../errors.ts'
-import { hostFolderOf } from '../../objects/volumes/host-folders.ts'
+import { unusedFolders } from '../../backup/folders/unused.ts'
+import { hostFolderOf, isMachineClaim } from '../../objects/volumes/host-folders.ts'
 import { type ControlRoutes } from '../control-server.ts'
 import { handling } from '../handlers.ts'
 
@@ -41,10 +42,13 @@ export function summaryOf(claim: PersistentVolumeClaim, volume: PersistentVolume
   const home = volume === undefined ? undefined : homeOf(volume)
   const key = `${namespace}/${name}`
   const status = volume === undefined || !isOwnVolume(volume) ? undefined : volumeStatusOf(volume, nodes, nowMs)
+  const isMissing = status?.isMissing === true
+  const phase = isMissing ? 'Missing' : claim.status?.phase ?? 'Pending'
   return {
-    ...(status === undefined ? {} : { sizeBytes: status.sizeBytes, copy: status.copy }),
+    ...(status === undefined ? {} : { sizeBytes: isMissing ? undefined : status.sizeBytes, copy: status.copy }),
     ...(isOfProject(claim) ? { isOfProject: true } : {}),
-    claim: key, uid, phase: claim.metadata.deletionTimestamp === undefined ? claim.status?.phase ?? 'Pending' : 'Terminating',
+    ...(isMachineClaim(claim) ? { isInternal: true } : {}),
+    claim: key, uid, phase: claim.metadata.deletionTimestamp === undefined ? phase : 'Terminating',
     volume: volume?.metadata.name ?? '', size: (volume?.spec?.capacity ?? claim.spec?.resources?.requests)?.['storage'] ?? '', storageClass: classNameOf(claim),
     reclaimPolicy: volume?.spec?.persistentVolumeReclaimPolicy ?? '', age: ageCell(creationTimestamp, nowMs),
     peer: home ?? '', peerState: volume === undefined ? 'any' : peerState(home, nodes),
@@ -77,7 +81,8 @@ export async function claimsAt(client: Client, node: string): Promise<readonly s
   const isLeftOver = ({ metadata }: PersistentVolume): boolean => metadata.annotations?.[moving] !== undefined && !named.has(metadata.name)
   const goingWithPods = new Set(claims.items.filter(({ metadata }) => controllerOf(metadata)?.kind === 'Pod').map(({ spec }) => spec?.volumeName))
   const lasts = (volume: PersistentVolume): boolean => volume.metadata.deletionTimestamp === undefined && !isLeftOver(volume) && !goingWithPods.has(volume.metadata.name)
-  const here = volumes.items.filter((volume) => homeOf(volume) === node && lasts(volume))
+  const unused = await unusedFolders(client, node, volumes.items)
+  const here = volumes.items.filter((volume) => homeOf(volume) === node && lasts(volume) && !unused.includes(volume))
   const nameOf = (volume: PersistentVolume): string => {
     const reference = volume.spec?.claimRef
     const folder = hostFolderOf(volume)

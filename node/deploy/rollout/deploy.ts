@@ -4,6 +4,7 @@
 import type { Clock } from '../../base/clock.ts'
 import { messageOf } from '../../base/errors.ts'
 import type { Client } from '../../client/client.ts'
+import { isMachineClaim } from '../../objects/volumes/host-folders.ts'
 import type { Conversion, ProjectObject, Workload } from '../convert/types.ts'
 import { diffLines } from './diff.ts'
 import { clusterSilent, deployFailed, deployInterrupted, lockLost } from './errors.ts'
@@ -248,7 +249,7 @@ export async function deployUnderLock(
     unwell: namesOf(tolerated),
     unusedVolumes: unusedVolumes({
       wanted: [...conversion.objects, ...workloads],
-      live,
+      live: live.filter((object) => !isMachineClaim(object)),
       inactive: conversion.inactive,
     }),
   }

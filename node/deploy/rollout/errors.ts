@@ -14,7 +14,7 @@ export const namespaceTaken = defineError<{ readonly namespace: string; readonly
 export const namespaceIsolated = defineError<{ readonly namespace: string }>({
   code: 'SHOAL_NAMESPACE_ISOLATED',
   message: ({ namespace }) => `the project ${namespace} is an isolated clone from \`shoal restore --as\``,
-  remedy: 'Choose another name with --project-name, or delete the clone with `kubectl delete namespace`.',
+  remedy: 'Choose another name with --project-name, or delete the clone with `shoal undeploy NAME --volumes`.',
 })
 
 export const namespaceEnding = defineError<{ readonly namespace: string }>({

@@ -1,7 +1,7 @@
 // What a peer says on its Node about the folders of its volumes: how large each is, and which ones of deleted volumes
 // it keeps for `shoal undo`. It stands there so that it is known while the peer is away. A guest writes it too, so
 // nothing in it is taken on trust. Pure.
-import { numberIn, objectIn, objectsIn, stringIn } from '../access.ts'
+import { numberIn, objectIn, objectsIn, stringIn, stringsIn } from '../access.ts'
 import type { Node } from '../generated/core-v1.ts'
 import type { Json } from '../json.ts'
 
@@ -34,6 +34,8 @@ export interface DeletedVolume {
 export interface FolderReport {
   /** Bytes on disk by the name of the volume, kept ones included. One that was not measured yet is missing. */
   readonly sizes: ReadonlyMap<string, number>
+  /** The volumes that had a folder and have none now, as on a disk that is not mounted. */
+  readonly missing?: readonly string[]
   /** Oldest first. */
   readonly deleted: readonly DeletedVolume[]
   /** Where the peer's journal of changes begins. Only said while some peer keeps a folder. */
@@ -41,11 +43,12 @@ export interface FolderReport {
 }
 
 /** The value of the annotation; undefined if there is nothing to say. */
-export function folderReportText({ sizes, deleted, journalSinceMs }: FolderReport): string | undefined {
-  if (sizes.size === 0 && deleted.length === 0 && journalSinceMs === undefined) return undefined
+export function folderReportText({ sizes, missing = [], deleted, journalSinceMs }: FolderReport): string | undefined {
+  if (sizes.size + missing.length + deleted.length === 0 && journalSinceMs === undefined) return undefined
   return JSON.stringify({
     version: reportVersion,
     sizes: Object.fromEntries([...sizes].sort(([a], [b]) => (a < b ? -1 : 1))),
+    missing: missing.length === 0 ? undefined : missing,
     deleted: deleted.map(({ volume, claim, deletedMs }) => ({ volume, claim, deletedMs })),
     journalSinceMs,
   })
@@ -82,7 +85,9 @@ function readReport(text: string | undefined): FolderReport | undefined {
     if (typeof bytes === 'number' && Number.isSafeInteger(bytes) && bytes >= 0) sizes.set(name, bytes)
   }
   const deleted = objectsIn(json, 'deleted').flatMap((one) => deletedVolumeIn(one) ?? [])
-  return { sizes, deleted, journalSinceMs: numberIn(json, 'journalSinceMs') }
+  const missing = stringsIn(json, 'missing')
+  const journalSinceMs = numberIn(json, 'journalSinceMs')
+  return { sizes, deleted, journalSinceMs, ...(missing.length === 0 ? {} : { missing }) }
 }
 
 /** Nodes are never changed in place, so each is read once. */

@@ -1,6 +1,7 @@
 // A host folder that is backed up or restored has a PersistentVolume that no claim can bind. It carries the same
 // annotations for copies as a claim's volume. Whoever may write PersistentVolumes may use host paths anyway. Pure.
 import type { PersistentVolume, PodSpec } from '../generated/core-v1.ts'
+import type { ObjectMeta } from '../generated/meta-v1.ts'
 import { homeOf } from './matching.ts'
 import { isToBeFilled } from './replacement.ts'
 
@@ -13,6 +14,22 @@ const driver = 'folder.shoal.dev'
 
 /** An empty claim. It lies on one machine, and so holds those Pods there that keep data in paths of the machine. */
 export const machineClaim = 'machine'
+/** Its annotation `shoal.dev/source`, which tells it from a user's volume of the same name. */
+export const machineClaimSource = 'paths of the machine'
+
+/** Whether it is that claim. Lists of data leave it out. */
+export const isMachineClaim = ({
+  metadata,
+}: {
+  readonly metadata: Pick<ObjectMeta, 'name' | 'annotations'>
+}): boolean => metadata.name === machineClaim && metadata.annotations?.['shoal.dev/source'] === machineClaimSource
+
+/** What an empty folder takes on disk. */
+const emptyFolderBytes = 4096
+
+/** The same where only `namespace/name` and the size are known. A volume that has data is never taken for it. */
+export const isMachineVolume = (claim: string, sizeBytes = 0): boolean =>
+  claim.endsWith(`/${machineClaim}`) && sizeBytes <= emptyFolderBytes
 
 /** A folder or single file of a node. */
 export interface HostFolder {

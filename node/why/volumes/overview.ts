@@ -12,7 +12,7 @@ import { rollbackOf, volumeSetBack } from './rollback.ts'
 import { holderWords, setAsideAt } from '../../copies/api.ts'
 import { folderReportOf, keptOn, purgeKeyOf } from '../../objects/volumes/deleted.ts'
 import { homeOf } from '../../objects/volumes/matching.ts'
-import { isSetAside } from '../../objects/volumes/set-aside.ts'
+import { isSetAside, isSetAsideByRestore } from '../../objects/volumes/set-aside.ts'
 import { copiedAt } from '../../objects/volumes/snapshots.ts'
 
 /** How the copies of a volume stand; undefined if it is to have none. */
@@ -36,14 +36,16 @@ export function volumeStatusOf(volume: PersistentVolume, nodes: readonly Node[],
     peer,
     sizeBytes: report?.sizes.get(name),
     copy: copyStatusOf(volume, nowMs),
+    ...(report?.missing?.includes(name) === true ? { isMissing: true } : {}),
     ...(rollback === undefined ? {} : { rollback }),
   }
 }
 
-/** Whether `volume` was filled from a copy to replace `aside`. A move sets nothing aside. */
+/** Whether `volume` was filled from a copy to replace `aside`. A move sets nothing aside, and a restore is wanted. */
 export function isRecoveryOf(aside: PersistentVolume, volume: PersistentVolume): boolean {
   const createdAt = volume.metadata.creationTimestamp ?? ''
   return (
+    !isSetAsideByRestore(aside) &&
     volume.metadata.annotations?.[copiedAt] !== undefined &&
     volume.spec?.claimRef?.uid === aside.spec?.claimRef?.uid &&
     (aside.metadata.creationTimestamp ?? '') < createdAt &&
@@ -69,7 +71,8 @@ export const trafficWords = ({ dailyBytes = 0 }: Pick<CopyStatus, 'dailyBytes'>)
   `copies send about ${Math.round(dailyBytes / 1e9)} GB a day`
 export const trafficRemedy = 'On a metered or slow connection, set a longer shoal.dev/copy-every on the claim.'
 
-function troubleRank({ copy }: VolumeStatus): number {
+function troubleRank({ copy, isMissing }: VolumeStatus): number {
+  if (isMissing === true) return 3
   if (copy?.isOverdue === true) return 2
   return copyComplaint(copy) === undefined ? 0 : 1
 }

@@ -102,11 +102,22 @@ describe('e2e / restoring one project', function () {
       /new\nnew/,
     )
     doesNotMatch(await shoal('undo', '--dry-run'), /shoal-restore-in-progress|persistentvolume/i)
+    doesNotMatch(said + (await shoal('volume', 'list')) + (await shoal('status')), /shop\/machine/)
+    doesNotMatch(await shoal('backups', 'files', ...place), /shop\/machine/)
+    doesNotMatch((await cluster.shoal('why', '-n', 'shop')).stdout, /set aside|recovered/)
+    doesNotMatch(await cluster.kubectl.ok(['get', '--raw', '/metrics']), /^shoal_volume_recovered.* 1$/m)
     const [, aside = ''] = /shop\/data: .* as the volume (\S+)/.exec(said) ?? []
     await shoal('volume', 'recover', 'shop/data', '--from', aside, '--yes')
     equal(await read('shop'), 'new old old')
     printed(await restore('--replace-data', '--yes'))
     equal(await read('shop'), 'old old old')
+  })
+
+  it('keeps the history across both restores, and rolls back to what was deployed after the backup', async () => {
+    const actions = (await shoal('history', '-p', 'shop')).match(/deploy|restore to \S+Z/g)
+    match(String(actions), /^deploy,deploy,restore to \S+,restore to \S+$/)
+    await shoal('rollback', '2', '-p', 'shop')
+    match(await run('shop', 'app', 'cat /volume/starts'), /v2 old old old$/)
   })
 
   it('starts the project in the trial, leaves nothing behind, and backs up no clone', async () => {
@@ -115,7 +126,10 @@ describe('e2e / restoring one project', function () {
       /trial restore: .*(last passed|FAILED)[^]*/.exec((await cluster.shoal('status')).stdout)?.[0]
     match(await eventually('the trial', ended, 300_000), /shop: last restored and started at/)
     doesNotMatch(await cluster.kubectl.ok(['get', 'namespaces,pv']), /shoal-trial/)
-    await cluster.kubectl.ok(['delete', 'namespace', 'shop-test'])
+    match((await cluster.shoal('undeploy', 'shop-test', '--yes')).stderr, /--volumes as well/)
+    equal((await cluster.shoal('undeploy', 'shop-test', '--volumes')).status, 2)
+    await shoal('undeploy', 'shop-test', '--volumes', '--yes')
+    doesNotMatch(await cluster.kubectl.ok(['get', 'namespaces']), /shop-test/)
     doesNotMatch(await shoal('restore', ...place, '--dry-run'), /shop-test/)
   })
 })

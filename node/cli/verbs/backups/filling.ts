@@ -3,6 +3,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { FillingVolume } from '../../../base/control.ts'
 import { controlRoutes } from '../../../control/routes.ts'
+import { isMachineVolume } from '../../../objects/volumes/host-folders.ts'
 import type { TargetFlags } from '../../remote/flags.ts'
 import { askDaemon } from '../../target.ts'
 import type { CliContext } from '../../verb.ts'
@@ -46,7 +47,7 @@ export async function awaitData(
       if (volume !== undefined && needsCommand && folderIdleMs() < folderPatienceMs) continue
       const said = volume === undefined ? `${claim} has its data` : whyLeft(volume, performance.now() - startMs)
       if (said === undefined) continue
-      context.out(said)
+      if (volume !== undefined || !isMachineVolume(claim)) context.out(said)
       awaited.delete(claim)
       isComplete &&= volume === undefined
     }

@@ -12,6 +12,7 @@ import { filesUnreadable } from '../../../backup/restic/errors.ts'
 import { isVolumeKey, passwordOf } from '../../../backup/restic/passwords.ts'
 import { placeFiles } from '../../../backup/restic/place-files.ts'
 import { ShoalError } from '../../../base/errors.ts'
+import { isMachineVolume } from '../../../objects/volumes/host-folders.ts'
 import { quoted } from '../../../platform/standing-shells.ts'
 import { askPassphrase, passphraseInFile } from '../../passphrase.ts'
 import { sizeText } from '../../sizes.ts'
@@ -105,7 +106,8 @@ export function volumeLines({ volumes }: Backup, { json }: JsonFlag): readonly s
     return volumes.map(({ claim, copy, lack, exclude }) =>
       JSON.stringify({ path: claim, sizeBytes: copy?.bytes, saved: copy?.at, lack, exclude }),
     )
-  const rows = volumes.map((volume) => {
+  const shown = volumes.filter(({ claim, copy }) => copy === undefined || !isMachineVolume(claim, copy.bytes))
+  const rows = shown.map((volume) => {
     const { claim, copy } = volume
     return [claim, copy === undefined ? '-' : sizeText(copy.bytes), copy?.at ?? '-', notesOf(volume).join('; ')]
   })

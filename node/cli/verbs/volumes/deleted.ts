@@ -8,7 +8,7 @@ import { targetFlags, type TargetFlags } from '../../remote/flags.ts'
 import { table } from '../../table.ts'
 import { askDaemon } from '../../target.ts'
 import { type CliContext, defineVerb, jsonFlag } from '../../verb.ts'
-import { countWords, sizeCell } from '../../volume-words.ts'
+import { countWords, sizeCell, withoutInternal } from '../../volume-words.ts'
 
 const nothingKept = 'No data of deleted volumes is kept.'
 const purgeWarning =
@@ -44,11 +44,12 @@ export const volumeDeletedVerb = defineVerb({
   examples: ['shoal volume deleted'],
   run: async (context, _args, flags) => {
     const deleted = await deletedOf(context, flags)
+    const shown = withoutInternal(deleted)
     if (flags.json === true) context.out(JSON.stringify(deleted, null, 2))
-    else if (deleted.length === 0) context.out(nothingKept)
+    else if (shown.length === 0) context.out(nothingKept)
     else
       for (const line of [
-        ...deletedTable(deleted),
+        ...deletedTable(shown),
         '',
         '`shoal undo` brings a volume back with its data; `shoal volume purge` deletes the data for good.',
       ])

@@ -22,6 +22,8 @@ export interface ClaimReport {
 export interface ListedVolume extends VolumeSummary, Partial<Pick<VolumeStatus, 'sizeBytes' | 'copy'>> {
   /** Set if `shoal deploy` made it. It chooses the command's words, and is not part of --json. */
   readonly isOfProject?: true
+  /** It has no data, and only keeps a project on the node of its host folders. */
+  readonly isInternal?: true
 }
 
 /** A volume that is set aside. */

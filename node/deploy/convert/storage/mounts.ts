@@ -12,6 +12,7 @@ import { bindMounting, dataPaths } from './binds.ts'
 import { addClaim, memory, volumeMounting } from './claims.ts'
 import { isDatabaseFolder, isDatabaseServer, unmountedData } from './databases.ts'
 import { checkHostFolders, importedMounting } from './host-folders.ts'
+import { machineClaimSource } from '../../../objects/volumes/host-folders.ts'
 import { machineClaim, machinePath } from './machine-paths.ts'
 import { imageVolumes } from './image-volumes.ts'
 import type { Mounting } from './types.ts'
@@ -113,7 +114,7 @@ function holdOnMachine(service: Service, mountings: readonly Mounting[], convert
     first.origin,
     `is a path of the machine that the cluster picks, and the service stays there; ${pinningRemedy}`,
   )
-  addClaim(machineClaim, 'paths of the machine', first.origin, converting)
+  addClaim(machineClaim, machineClaimSource, first.origin, converting)
   return [machineClaim]
 }
 

@@ -18,10 +18,12 @@ import {
   purgeKeysOf,
 } from '../../../objects/volumes/deleted.ts'
 import { homeOf } from '../../../objects/volumes/matching.ts'
+import { isToBeFilled } from '../../../objects/volumes/replacement.ts'
 import { reclaimRetryMs } from '../../limits.ts'
 import { KeptFolders } from './kept-folders.ts'
+import { sizesMost } from './limits.ts'
 import { unwanted } from './plan.ts'
-import { recordFolders, recordMount } from './presence.ts'
+import { isFolderLost, recordFolders, recordMount } from './presence.ts'
 import { expireReplaced } from './replaced.ts'
 import { FolderSizes } from './sizes.ts'
 
@@ -53,6 +55,8 @@ export class FolderKeeper {
   readonly #measuring: CoalescedRun
   readonly #reporting: CoalescedRun
   #isMountRecorded = false
+  /** Undefined until this daemon has looked. */
+  #missing: readonly string[] | undefined
   #loaded: Promise<void> | undefined
 
   constructor(
@@ -152,7 +156,18 @@ export class FolderKeeper {
     await expireReplaced(this.#directory, living, view.nowMs)
   }
 
+  async #findMissing(): Promise<readonly string[]> {
+    const missing: string[] = []
+    for (const name of this.#living()) {
+      const volume = this.#deps.volumes.get(name)
+      const isSettled = volume !== undefined && volume.metadata.deletionTimestamp === undefined && !isToBeFilled(volume)
+      if (isSettled && (await isFolderLost(this.#directory, name, this.#node()))) missing.push(name)
+    }
+    return missing.slice(0, sizesMost)
+  }
+
   async #measure(): Promise<void> {
+    this.#missing = await this.#findMissing()
     await this.#sizes.measure(
       this.#living(),
       this.#kept.list().map(({ volume }) => volume),
@@ -172,6 +187,7 @@ export class FolderKeeper {
     const journalSinceMs = this.#deps.journalSinceMs() ?? earlier?.journalSinceMs
     const text = folderReportText({
       sizes: this.#sizes.of([...this.#living(), ...deleted.map(({ volume }) => volume)], earlier?.sizes),
+      missing: this.#missing ?? earlier?.missing ?? [],
       deleted,
       journalSinceMs: isAnyKept ? journalSinceMs : undefined,
     })

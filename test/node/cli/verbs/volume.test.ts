@@ -25,6 +25,13 @@ describe('cli / verbs / volume', () => {
   })
   afterEach(() => command.end())
 
+  it('list shows an internal claim only while its node is gone', async () => {
+    for (const peerState of ['alive', 'gone'] as const) {
+      volumes = [summary({ claim: 'shop/machine', isInternal: true, peerState })]
+      equal((await command.ask('volume', 'list')).out.join().includes('shop/machine'), peerState === 'gone')
+    }
+  })
+
   it('list shows where the data lies', async () => {
     deepEqual((await command.ask('volume', 'list')).out, [
       'CLAIM               STATUS    SIZE   CLASS        PEER            USED BY   AGE   ON DISK   COPY',

@@ -106,6 +106,18 @@ describe('kubelet / volumes / kept / folder keeper', () => {
     )
   })
 
+  it('reports a folder that it had and finds no more, but not one that no Pod has used yet', async () => {
+    const missing = (): string => String(folderReportOf(node())?.missing ?? [])
+    for (const name of ['a', 'new']) volumes.set(name, volumeNamed(name))
+    fill('a')
+    await lookUntil('the size', () => folderReportOf(node())?.sizes.has('a') === true)
+    equal(missing(), '')
+    rmSync(join(folder, 'a'), { recursive: true })
+    await lookUntil('the loss', () => missing() === 'a')
+    fill('a')
+    await lookUntil('the return', () => missing() === '')
+  })
+
   it('reads the notes of version 1, and leaves the folder of a damaged one alone', async () => {
     for (const name of ['a', 'torn', '.deleted']) fill(name)
     writeFileSync(
