@@ -153,7 +153,7 @@ export const findingCodes = {
     'claim-unbound': 'No PersistentVolume matches the claim.',
     'storage-class-missing': 'The StorageClass of the claim does not exist.',
     'provisioning-failed': 'The volume of the claim could not be created.',
-    'volume-lost': 'The PersistentVolume of the claim no longer exists.',
+    'volume-lost': 'The PersistentVolume of the claim no longer exists, or its folder is missing.',
     'volume-node-lost': 'The node that stores the volume is unreachable or was removed.',
     'volume-replacing': 'The volume is being moved or recovered.',
     'volume-set-aside': 'An earlier volume of the claim is kept until you switch back to it or discard it.',

@@ -83,7 +83,8 @@ function printManifests({ context, flags, project, services, converting }: Run):
 function volumeNotes(namespace: string, { unusedVolumes }: Deployed): readonly string[] {
   if (unusedVolumes.length === 0) return []
   return [
-    `Volumes that the project uses no more are kept. To delete them with their data: kubectl delete pvc -n ${namespace} ${unusedVolumes.join(' ')}`,
+    'Volumes that the project uses no more are kept. To delete them with their data: ' +
+      `shoal volume delete ${unusedVolumes.map((name) => `${namespace}/${name}`).join(' ')}`,
   ]
 }
 

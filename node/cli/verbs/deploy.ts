@@ -21,6 +21,7 @@ export const deployVerb = defineVerb({
 export const undeployVerb = defineVerb({
   usage: 'undeploy [project]',
   summary: "remove a deployed project (default: this folder's), but keep its volumes",
+  details: 'With --volumes, it also removes a clone that `shoal restore --as` has made.',
   changes: true,
   flags: undeployFlags,
   examples: ['shoal undeploy', 'shoal undeploy shop --volumes'],

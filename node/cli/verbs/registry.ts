@@ -40,6 +40,7 @@ import { replacingVerbs } from './replacing/verbs.ts'
 import { volumeBackupVerb, volumeRestoreVerb, volumeRevertVerb } from './volume-backup.ts'
 import { volumeAbandonVerb, volumeListVerb } from './volume.ts'
 import { volumeDeletedVerb, volumePurgeVerb } from './volumes/deleted.ts'
+import { volumeDeleteVerb } from './volumes/deleting.ts'
 import { acmeVerbs } from './web/acme.ts'
 import { accessLogVerb } from './web/access-log.ts'
 import { dnsVerbs } from './web/dns.ts'
@@ -94,6 +95,7 @@ export const verbGroups: readonly VerbGroup[] = [
       volumeRestoreVerb,
       volumeRevertVerb,
       volumeAbandonVerb,
+      volumeDeleteVerb,
       volumeDeletedVerb,
       volumePurgeVerb,
       imageLoadVerb,

@@ -26,8 +26,8 @@ async function userOf({ client }: Session): Promise<string> {
   return stringIn(asJson(review), 'status', 'userInfo', 'username')
 }
 
-/** The Secret comes first, so that the record never lists a revision that is not stored. */
-async function append(
+/** Adds a revision. The Secret comes first, so that the record never lists a revision that is not stored. */
+export async function append(
   session: Session,
   record: ProjectRecord,
   revision: Revision,

@@ -180,6 +180,15 @@ export const volumeGuards: readonly Guard<NodeBench>[] = [
     },
   },
   {
+    command: 'volume delete',
+    args: 'default/unused',
+    role,
+    needs: ['--yes'],
+    waits: true,
+    effect: 'deletes a claim with its data',
+    arrange: (node) => boundClaim(node, 'unused'),
+  },
+  {
     command: 'volume purge',
     role,
     needs: ['--all', '--yes'],
