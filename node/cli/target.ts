@@ -155,8 +155,8 @@ async function kubeconfigBeside(context: CliContext, directory: string): Promise
 }
 
 /**
- * For commands that any node can answer. If this machine's daemon does not respond, and the user has a kubeconfig of its
- * cluster, the command goes on through that. Flags that name a daemon or a server rule this out.
+ * For commands that any node can answer. If this machine's daemon does not respond, and the user has a kubeconfig of
+ * its cluster, the command goes on through that. Flags that name a daemon or a server rule this out.
  */
 export async function avoidSilentDaemon(
   context: CliContext,

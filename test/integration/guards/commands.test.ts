@@ -1,12 +1,12 @@
 // Every command that destroys or reveals something, from its command line to its effect: nothing happens without its
 // flag, confirmation or permission, and with them it does. The rows are in table/.
 import { deepEqual, equal, ok } from 'node:assert/strict'
-import { verbs } from '../../../node/cli/verbs/registry.ts'
 import { controlRoutes } from '../../../node/control/routes.ts'
 import { Sandbox } from '../../mutants/guards/sandbox.ts'
 import { DeployBench } from '../../support/projects/deploy-bench.ts'
 import { NodeBench } from './benches/node.ts'
 import { Users } from './benches/users.ts'
+import { commands } from './definitions.ts'
 import { assertPermitted, assertRefused, type Guard, refusedAttempts, titleOf } from './guard.ts'
 import { accessGuards } from './table/access.ts'
 import { harmlessCommands } from './table/harmless.ts'
@@ -25,10 +25,6 @@ const table: readonly Guard[] = [
   nodeGuards,
   machineGuards,
 ].flat()
-const commands = verbs.map(({ usage, flags }) => ({
-  name: usage.replace(/ [<[].*/, ''),
-  flags: flags.map(([flag]) => flag),
-}))
 
 async function tryGuard<Bench extends { readonly users: Users }>(guard: Guard<Bench>, bench: Bench): Promise<void> {
   const probe = await guard.arrange(bench)

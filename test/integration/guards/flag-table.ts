@@ -18,7 +18,7 @@ export interface FlagTable {
   readonly onProject?: readonly FlagRow<ProjectBench>[]
   /** The rows share one node with its control routes, and run in this order. */
   readonly onNode?: readonly FlagRow<NodeBench>[]
-  /** Flags that make nothing safer or narrower, such as `backup --on-peers`, by the reason. */
+  /** Flags that make nothing safer or narrower, by the reason. A line is like `ls --all --quiet`. */
   readonly ordinary?: { readonly [reason: string]: readonly string[] }
 }
 

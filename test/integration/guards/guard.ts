@@ -17,7 +17,11 @@ const roles = ['stranger', 'viewer', 'administrator', 'owner', 'root'] as const
 export type Role = (typeof roles)[number]
 
 /** Whether the command has had its effect. `printed` is its output, once it has ended. */
-export type Probe = (printed: string) => boolean | Promise<boolean>
+export interface Probe {
+  (printed: string): boolean | Promise<boolean>
+  /** Whether a command that `waits` has done its part, if it can do that without the effect. */
+  readonly hasActed?: Probe
+}
 
 /** Something that a command destroys or reveals, and what it takes. */
 export interface Guard<Bench = never> {
@@ -31,6 +35,12 @@ export interface Guard<Bench = never> {
   readonly needs?: readonly string[]
   /** Flags with any one of which nothing happens. */
   readonly unless?: readonly string[]
+  /** Arguments in place of those flags, if the command needs one or the other. */
+  readonly otherwise?: string
+  /** The error that those flags lead to, if their purpose is to refuse. */
+  readonly refusal?: RegExp
+  /** A run with one of those flags uses up what was arranged, so that is arranged again. */
+  readonly rearranges?: true
   /** The control routes that have the effect. They must be declared for the same role. */
   readonly routes?: readonly string[]
   /** The command goes on after its effect, so it is probed while it runs, and an administrator's is then ended. */
@@ -104,7 +114,7 @@ async function endingOf(terminal: Terminal, guard: Guard, probe: Probe, attempt:
   const running = answering(attempt.answer, () => terminal.run(guard.command, args, attempt.role))
   const isRunning = async (): Promise<boolean> => (await Promise.race([running, delay(probeEveryMs)])) === undefined
   while (guard.waits === true && (await isRunning())) {
-    if ((await probe('')) && attempt.role === 'administrator') await terminal.interrupt?.(running)
+    if ((await (probe.hasActed ?? probe)('')) && attempt.role === 'administrator') await terminal.interrupt?.(running)
   }
   const { status, out, err } = await running
   const printed = [...out, ...err].join('\n')
@@ -121,7 +131,11 @@ export async function assertRefused(terminal: Terminal, guard: Guard, probe: Pro
 
 /** Asserts that the command has its effect with all that it needs. */
 export async function assertPermitted(terminal: Terminal, guard: Guard, probe: Probe): Promise<Ending> {
-  const attempt = { title: 'with all that it needs', flags: guard.needs ?? [], role: guard.role }
+  const attempt = {
+    title: 'with all that it needs',
+    flags: [...(guard.needs ?? []), ...(guard.otherwise?.split(' ') ?? [])],
+    role: guard.role,
+  }
   const ending = await endingOf(terminal, guard, probe, attempt)
   ok(await probe(ending.printed), `it did not happen ${attempt.title}: ${ending.printed}`)
   return ending
@@ -131,10 +145,20 @@ export async function assertPermitted(terminal: Terminal, guard: Guard, probe: P
  * Asserts that the effect is absent with each flag of `unless`, and present without. A command that fails because of
  * the flag, as it does for flags that contradict each other, shows nothing of what the flag does.
  */
-export async function assertFlagsPrevent(terminal: Terminal, guard: Guard, probe: Probe): Promise<void> {
+export async function assertFlagsPrevent(
+  terminal: Terminal,
+  guard: Guard,
+  arrange: () => Probe | Promise<Probe>,
+): Promise<void> {
   const endings: Ending[] = []
-  for (const attempt of narrowedAttempts(guard)) endings.push(await assertRefused(terminal, guard, probe, attempt))
+  let probe = await arrange()
+  for (const attempt of narrowedAttempts(guard)) {
+    endings.push(await assertRefused(terminal, guard, probe, attempt))
+    if (guard.rearranges === true) probe = await arrange()
+  }
   const without = await assertPermitted(terminal, guard, probe)
-  for (const { status, printed } of endings)
-    ok(status === 0 || status === without.status, `it only failed with the flag, with status ${status}: ${printed}`)
+  for (const { status, printed } of endings) {
+    const isExpected = guard.refusal?.test(printed) ?? (status === 0 || status === without.status)
+    ok(isExpected, `it only failed with the flag, with status ${status}: ${printed}`)
+  }
 }

@@ -85,9 +85,10 @@ export class NodeBench {
   }
 
   /** Whether the kubelet gets a request from now on with this text in its method and path. */
-  reachesKubelet(text: string): Probe {
+  reachesKubelet(text: string | RegExp): Probe {
     this.#kubeletRequests.length = 0
-    return () => this.#kubeletRequests.some((request) => request.includes(text))
+    return () =>
+      this.#kubeletRequests.some((request) => (typeof text === 'string' ? request.includes(text) : text.test(request)))
   }
 
   /** Whether the object at this path of the API is changed, created or deleted from now on. */

@@ -3,8 +3,10 @@
 import { equal } from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import type { CliContext } from '../../../../node/cli/verb.ts'
 import type { ApiFixture } from '../../../support/api/api-fixture.ts'
 import { type Ran, TestCommand } from '../../../support/cli/command.ts'
+import { commandNamed } from '../definitions.ts'
 import type { Role, Terminal } from '../guard.ts'
 
 const apiGroup = 'rbac.authorization.k8s.io'
@@ -12,8 +14,11 @@ const bindings = `/apis/${apiGroup}/v1/clusterrolebindings`
 
 /** It finds no builder or credential helper of the machine. */
 class BareCommand extends TestCommand {
+  /** What a row needs to be different. */
+  changes: Partial<CliContext> = {}
+
   override get context(): TestCommand['context'] {
-    return { ...super.context, environment: { HOME: this.directory, PATH: this.directory } }
+    return { ...super.context, environment: { HOME: this.directory, PATH: this.directory }, ...this.changes }
   }
 }
 
@@ -24,6 +29,8 @@ export class Users implements Terminal {
   folder = this.command.directory
   /** Replace arguments that are not known in advance. */
   readonly variables = new Map<string, string>()
+  /** The only folder in which commands find programs, if it is set. */
+  programs: string | undefined
   readonly #api: ApiFixture
 
   private constructor(api: ApiFixture) {
@@ -46,10 +53,17 @@ export class Users implements Terminal {
 
   async run(command: string, args: readonly string[], role: Role = 'owner'): Promise<Ran> {
     const target = role === 'root' ? ['--data-dir', this.command.directory] : ['--kubeconfig', this.#kubeconfigOf(role)]
+    const isOffline = !commandNamed(command).flags.some((flag) => flag === '--kubeconfig' || flag === '--data-dir')
     const expanded = args.map((arg) => this.variables.get(arg) ?? arg)
-    const before = process.cwd()
+    const [before, path = ''] = [process.cwd(), process.env['PATH']]
     process.chdir(this.folder)
-    return this.command.run(...command.split(' '), ...target, ...expanded).finally(() => process.chdir(before))
+    process.env['PATH'] = this.programs ?? path
+    try {
+      return await this.command.run(...command.split(' '), ...(isOffline ? [] : target), ...expanded)
+    } finally {
+      process.chdir(before)
+      process.env['PATH'] = path
+    }
   }
 
   /** The output of a command of the owner that must succeed. */

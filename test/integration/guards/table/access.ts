@@ -61,7 +61,7 @@ const changesDns =
   }
 
 /** Creates a project with a running Pod, and tells whether the kubelet gets this request for it. */
-const reachesContainer =
+export const reachesContainer =
   (project: string, request: string) =>
   async (node: NodeBench): Promise<Probe> => {
     const { client } = node

@@ -156,7 +156,6 @@ export const nodeGuards: readonly Guard<NodeBench>[] = [
     command: 'recover',
     role: 'owner',
     needs: ['--bump-revision', '--yes'],
-    unless: ['--json'],
     routes: ['POST /revision'],
     waits: true,
     effect: 'ends all watches',

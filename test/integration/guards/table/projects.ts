@@ -22,13 +22,14 @@ const mounting = (subpath: string) => ({
   volumes: [{ type: 'volume', source: 'data', target: '/data', volume: { subpath } }],
 })
 
-function compose({ project, users }: ProjectBench, services: object): void {
+/** Writes the project's file, and goes into its folder. */
+export function compose({ project, users }: ProjectBench, services: object): void {
   project.write('compose.yaml', JSON.stringify({ services, volumes: { data: {} } }))
   users.folder = project.folder
 }
 
 /** Deploys a service, and tells whether its workload changes after that. */
-async function deployed(bench: ProjectBench, service: object = web): Promise<Probe> {
+export async function deployed(bench: ProjectBench, service: object = web): Promise<Probe> {
   const { client, namespace } = bench.project
   compose(bench, { web: service })
   await bench.users.shoal('deploy', '--yes')

@@ -177,7 +177,7 @@ export const stateGuards: readonly Guard<NodeBench>[] = [
     args: 'whole.backup --replace',
     role,
     needs: ['--yes'],
-    unless: ['--dry-run', '--rehearse'],
+    unless: ['--dry-run'],
     routes: ['POST /restore/v2'],
     effect: 'overwrites objects, with a flag that 0.2.0 lacks',
     arrange: async (node) => {
@@ -191,7 +191,7 @@ export const stateGuards: readonly Guard<NodeBench>[] = [
     args: `project ${sealed} --namespace default --replace-data`,
     role,
     needs: ['--yes'],
-    unless: ['--dry-run', '--as=clone'],
+    unless: ['--dry-run'],
     effect: 'stops a project, and replaces its objects and data',
     arrange: async (node) => {
       await created(node, 'project')
