@@ -10,7 +10,7 @@ import { originText, type RevisionSummary, shortImage } from '../../objects/pods
 import { badArgument } from '../errors.ts'
 import { plainLine } from '../pod-words.ts'
 import { table } from '../table.ts'
-import { fixAllow } from '../team/fixed-allow.ts'
+import { fixAllow } from './fixed-allow.ts'
 import type { CliContext, JsonFlag } from '../verb.ts'
 import { lostHostWarnings } from './concerns.ts'
 import { withConnection } from './connection.ts'

@@ -14,7 +14,7 @@ import { grantedResources } from '../../objects/team/needs.ts'
 import { badArgument } from '../errors.ts'
 import type { CliContext } from '../verb.ts'
 import { clusterTooOld, grantInUse } from './errors.ts'
-import { allowWordsOf, changeAllow, checkAllowWords, fixAllow, isAllowWord } from './fixed-allow.ts'
+import { allowWordsOf, changeAllow, checkAllowWords, fixAllow, isAllowWord } from '../deploying/fixed-allow.ts'
 
 /** An object, such as `deployments/web`, with the grants that it needs. */
 interface Use {
