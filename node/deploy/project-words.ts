@@ -75,9 +75,24 @@ const remedies: Partial<Readonly<Record<FindingCode, string>>> = {
   'claim-missing': '`shoal undo` brings a deleted volume back with its data. `shoal deploy` creates it empty.',
 }
 
+/** A node's shortage keeps containers off it by a taint. A compose file cannot tolerate that, and should not. */
+const shortageTaint = /the taint node\.kubernetes\.io\/(disk|memory|pid)-pressure, which it does not tolerate/
+const shortages: Readonly<Record<string, string>> = {
+  disk: 'a disk that is nearly full',
+  memory: 'too little free memory',
+  pid: 'too many processes',
+}
+
 /** The same for a cause of `shoal why`. */
 export function causeInProject<Found extends Cause>(found: Found): Found {
   const { code, cause, remedy, figures = [] } = found
+  const shortage = shortages[shortageTaint.exec(cause)?.[1] ?? '']
+  if (shortage !== undefined)
+    return {
+      ...found,
+      cause: inProjectTerms(cause.replace(shortageTaint, shortage)),
+      remedy: '`shoal why` without a name says which node, and what to do.',
+    }
   return {
     ...found,
     cause: inProjectTerms(cause),

@@ -106,6 +106,9 @@ export async function answerAbout(client: Client, { kind: word, namespace, name 
 export async function whyLines(client: Client, subject: Subject, isStale?: IsStale): Promise<readonly string[]> {
   const answer = await answerAbout(client, subject)
   const isProject = await isOfDeployed(client, answer.subject)
+  // That list also has the nodes, and does not count a service's addresses as further faults.
+  if (isProject && answer.causes.some(({ code }) => code === 'namespace-failing'))
+    return troubleLines(client, [answer.subject.name], isStale)
   return answerLines(client, isStale?.() ? { ...answer, well: noFaultKnown } : answer, isProject)
 }
 

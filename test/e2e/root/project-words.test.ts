@@ -58,8 +58,8 @@ describe('e2e / words for a project', function () {
     const fails = (bad: object): Promise<string> =>
       deploy({ app, bad: { ...service, ...bad } }, ' --timeout 5 --no-rollback', 1)
     match(await fails({ command: ['sh', '-c', 'echo boom; exit 3'] }), /Container bad-\S+:\n.*status 3[^]*boom/)
-    const all = await shoal('why')
-    deepEqual(all.match(/^\S.* in shop:$/gm), ['Service bad in shop:'])
+    for (const line of ['why', 'why shop'])
+      deepEqual((await shoal(line)).match(/^\S.* in shop:$/gm), ['Service bad in shop:'])
     match((await cluster.shoal('why', '--json')).stdout, /0 of 1 Pod is Ready/)
     await shoal('exec -p shop bad true', 1)
 
@@ -107,8 +107,8 @@ describe('e2e / words for a project', function () {
       // The eviction may end this command too, so its status does not count.
       await cluster.shoal(...'exec -p shop app dd if=/dev/zero of=/data/export bs=1M count=300'.split(' '))
       await eventually('the full disk', async () => /disk is nearly full/.test(await shoal('why -n shop')), 60_000)
-      match(await shoal('restart -p shop app', 1), /nothing was stopped|cannot take|can take/)
-      for (const line of ['why shop', 'why']) await shoal(line)
+      match(await shoal('restart -p shop app', 1), /nothing was stopped|1 node has a disk that is nearly full/)
+      for (const line of ['why shop', 'why']) match(await shoal(line), /^Node peer-1:\n.*evicts containers/)
       for (const line of ['ps -a -p shop', 'volume list']) await shoal(line)
     } finally {
       rmSync(filler)

@@ -37,6 +37,17 @@ describe('deploy / project words', () => {
     equal(said({ [managerLabel]: 'Helm', [projectLabel]: 'shop' }), 'its Pod')
   })
 
+  it("names a node's shortage instead of its taint", () => {
+    const about = (taint: string) =>
+      causeInProject(
+        broken('pod-unschedulable', `1 Node has the taint ${taint}, which it does not tolerate`, 'Untaint.'),
+      )
+    const full = about('node.kubernetes.io/disk-pressure')
+    equal(full.cause, '1 node has a disk that is nearly full')
+    equal(full.remedy, '`shoal why` without a name says which node, and what to do.')
+    equal(about('gpu').remedy, 'Untaint.')
+  })
+
   it("gives Shoal's command where the remedy is kubectl's, and keeps code and severity", () => {
     const found = broken('rollout-stalled', 'Its Pods have stalled', '`kubectl rollout undo` rolls it back.')
     deepEqual(causeInProject(found), {
