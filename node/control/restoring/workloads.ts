@@ -4,6 +4,7 @@ import type { Candidate } from '../../backup/restoring/order.ts'
 import { placeOf } from '../../backup/restoring/staying.ts'
 import { claimsPrefix, nodesPrefix, objectAt, objectsUnder, volumesNamed } from '../../backup/state/objects.ts'
 import type { PendingWorkload } from '../../base/restoring/status.ts'
+import { inTermsOf } from '../../deploy/project-words.ts'
 import type { Deployment } from '../../objects/generated/apps-v1.ts'
 import type { CronJob } from '../../objects/generated/batch-v1.ts'
 import type { Node, PersistentVolumeClaim, Pod } from '../../objects/generated/core-v1.ts'
@@ -103,7 +104,9 @@ export function pendingWorkloads(store: StateReader, keys: readonly string[]): r
       const { resource, name } = placeOf(key)
       const kind = kinds.get(resource)
       const wait = kind === undefined ? undefined : waitOf(store, key, pods, nodes)
-      return wait === undefined ? [] : [{ ...wait, key, namespace, name: `${kind}/${name}` }]
+      if (wait === undefined) return []
+      const reason = inTermsOf(objectAt<Deployment>(store, key) ?? { metadata: {} }, wait.reason)
+      return [{ ...wait, reason, key, namespace, name: `${kind}/${name}` }]
     })
   })
 }
