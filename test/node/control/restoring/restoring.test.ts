@@ -125,6 +125,13 @@ describe('control / restoring', () => {
     deepEqual(reasons(), [])
   })
 
+  it("speaks of a project's containers", async () => {
+    const key = '/registry/apps/deployments/blog/web'
+    const labels = { 'app.kubernetes.io/managed-by': 'shoal', 'app.kubernetes.io/part-of': 'blog' }
+    await put(key, { metadata: { labels }, spec: { replicas: 1, selector: { matchLabels: labels } } })
+    equal(pendingWorkloads(agreed.store, [key])[0]?.reason, 'it has no container')
+  })
+
   it('names a CronJob that is constrained to a lost node', async () => {
     const key = '/registry/batch/cronjobs/shop/invoices'
     const template = { spec: { nodeSelector: { 'kubernetes.io/hostname': 'lost' } } }
