@@ -3,7 +3,7 @@
 // caller's matter. It decides nothing itself.
 import { join, resolve } from 'node:path'
 import type { Random } from '../../protocol/base/random.ts'
-import { isFollower, isTrusted } from '../../protocol/base/roles.ts'
+import { isFollower } from '../../protocol/base/roles.ts'
 import { requestTo } from '../apiserver/kubelets/kubelet-connection.ts'
 import type { Clock } from '../base/clock.ts'
 import type { Startable } from '../base/lifecycle.ts'
@@ -26,8 +26,7 @@ import { keepDirect } from '../platform/outside/route.ts'
 import type { Transport } from '../client/types.ts'
 import { ProgramReporter } from '../programs/reporter.ts'
 import { Copying } from '../copies/on-demand.ts'
-import { refusedDeed } from '../identity/deeds.ts'
-import { listsImage, namesImage } from '../kubelet/images/names.ts'
+import { listsImage } from '../kubelet/images/names.ts'
 import { createKubelet } from '../kubelet/kubelet.ts'
 import { LocalReporter } from '../kubelet/pod/local-reporter.ts'
 import { callRecorder } from '../kubelet/runtime/call-metrics.ts'
@@ -41,7 +40,6 @@ import { Network } from '../network/network.ts'
 import { gatewayOf } from '../network/overlay/ranges.ts'
 import { repairCniFiles } from '../network/overlay/cni-repair.ts'
 import type { Pod } from '../objects/generated/core-v1.ts'
-import { followerLabel, guestLabel } from '../objects/guest-nodes.ts'
 import { dnsAddressOf } from '../objects/services/fixed-addresses.ts'
 import type { JsonOf } from '../objects/typed-json.ts'
 import type { Peer } from '../peer/peer.ts'
@@ -59,6 +57,7 @@ import { ImagePeers } from '../images/peers.ts'
 import type { Location } from '../tunnel/member/location.ts'
 import { withMachineState } from '../kubelet/node/node-conditions.ts'
 import { endpointsWithdrawn, imageFromPeers } from '../kubelet/remote/other-kubelets.ts'
+import { kubeletGuards, trustOf } from './guards.ts'
 import type { Settings } from './settings.ts'
 import { shutdownOf } from '../shutdown/of-machine.ts'
 import type { Shutdown } from '../shutdown/shutdown.ts'
@@ -137,6 +136,7 @@ export async function runMachine(
   const { file } = peer.identity
   const { name, role } = file
   const { informers, access } = api
+  const trust = trustOf(file, peer)
   const { pods: clusterCidr, services, nodePorts } = location.network
   const [nodeCache, serviceCache] = [informers.of(nodeType).cache, informers.of(serviceType).cache]
   await run(exceptionEvents({ client: api.events, clock, random, metrics, logger }, name, nodeCache))
@@ -174,8 +174,7 @@ export async function runMachine(
         backend: location.backend(),
         openEdge: () => openEdge({ ...networkDeps, onTraffic }, edgeSettings),
         edgePorts: ingressPorts,
-        isTrustedMember: () =>
-          !peer.removed() && peer.peers().some((record) => record.name === name && isTrusted(record)),
+        isTrustedMember: trust.isTrustedMember,
       },
       {
         nodeName: name,
@@ -187,7 +186,7 @@ export async function runMachine(
         dnsAddress,
         domain: clusterDomain,
         outsideAddress: () => location.outside(),
-        entrances: isTrusted(file),
+        entrances: trust.entrances,
       },
     ),
   )
@@ -253,11 +252,9 @@ export async function runMachine(
         ),
       hasUnreadConnections,
       localReporter,
-      flushState: () => store.flush(),
+      ...kubeletGuards({ peer, store, journal, network, shutdown, access, podsOn: api.podsOn }),
       rulesInForce: (timeoutMs) => network.whenInForce(timeoutMs),
       waitEndpointOut: (waited, timeoutMs) => network.waitEndpointOut(waited, timeoutMs),
-      isRehearsal: () => network.isRehearsal(),
-      admitPod: (uid, addresses, needsIsolation) => network.admitPod(uid, addresses, needsIsolation),
       preferAddress: (wanted) => network.preferAddress(wanted),
       imageFromPeers: (image, archive, from, pulled) =>
         imageFromPeers(
@@ -273,12 +270,7 @@ export async function runMachine(
           pulled,
         ),
       imageSources: imagePeers,
-      machineRefusal: (certificate, kind, image = '') =>
-        refusedDeed(certificate, kind, peer.peers(), (node) =>
-          [...api.podsOn(node)].some((pod) => namesImage(pod, image)),
-        ),
       packageFile: (hash) => upgrader.station?.packageFile(hash),
-      undoReach: { nodes: () => access.nodes(), journalSinceMs: () => journal.reach().oldestMs },
       copyWithData,
       serveCopies: async (asked, exchange) => (await copying.station()).desk.answer(asked, exchange),
       serveCommand: api.serveCommand,
@@ -287,7 +279,6 @@ export async function runMachine(
       networkReady: () => network.ready(),
       whenReachable: relays.whenRelayed,
       place: () => location.nodePlace(),
-      isShuttingDown: () => shutdown.isUnderWay,
       annotations: () => ({ ...programs.annotations, ...addressAnnotations() }),
       amendNode: (status, old) => {
         const disk = peer.agreed.disks.of(peer.peerId)
@@ -303,8 +294,7 @@ export async function runMachine(
       addresses: location.internal(),
       labels: {
         ...(options.rootless ? { [rootlessLabel]: 'true' } : {}),
-        [guestLabel]: isTrusted(file) ? null : 'true',
-        [followerLabel]: isFollower(file) ? 'true' : null,
+        ...trust.labels,
       },
       dataDirectory: join(options.dataDirectory, 'kubelet'),
       knownDirectory: '/var/lib/kubelet',
@@ -383,7 +373,7 @@ function copyingOf(
       recorder: createEventRecorder({ ...common, client: api.events, random, metrics }, 'volume-copies', self),
       volumes: api.informers.of(persistentVolumes),
       membership: peer.members,
-      isFullPeer: (node) => peer.peers().some((record) => record.name === node && isTrusted(record)),
+      isFullPeer: trustOf(peer.identity.file, peer).isFullPeer,
       address: (node) => {
         const endpoint = api.access.endpoint(node)
         return endpoint === undefined ? undefined : requestTo(endpoint)

@@ -17,7 +17,6 @@ import { DataDirectory } from '../peer/data-directory.ts'
 import type { Peer } from '../peer/peer.ts'
 import { formerHolders } from '../peer/holders/places.ts'
 import { Succession } from '../peer/holders/succession.ts'
-import { judgeOfPeople } from '../peer/keys/issued.ts'
 import { giveVoteUp, type RemovalDeps, removeSelf } from '../peer/joining/removal.ts'
 import { mainThreadWait } from '../platform/processor-wait.ts'
 import { resources } from '../resources/registry.ts'
@@ -34,7 +33,6 @@ import { commandsOfFollowers } from '../guests/commands.ts'
 import { fitnessOf } from '../guests/fitness.ts'
 import { guestFarewells } from '../guests/guest-leaving.ts'
 import { tellStatus } from '../guests/guest-status.ts'
-import { nodeTrust } from '../guests/node-trust.ts'
 import type { NamedImages } from '../images/keeper.ts'
 import { namedImages } from '../images/named.ts'
 import { type UploadsOnDemand, uploadsOnDemand } from '../images/on-demand.ts'
@@ -42,12 +40,13 @@ import { Prepuller } from '../images/prepuller.ts'
 import { projectCredentials } from '../images/project-credentials.ts'
 import { drain, endRest, forgetNode } from '../control/leaving.ts'
 import { apiFeatures } from './api-features.ts'
+import { apiGuards } from './api-guards.ts'
 import { archivesDirectory, kubeletCertificates, type Machine, type MemberDeps, runMachine } from './machine.ts'
 import { PeerViews } from '../apiserver/dashboard/peer-views.ts'
 import { processorMs, recordProcess } from './process-metrics.ts'
-import { isMember, RemovalWatch } from '../peer/removal-watch.ts'
+import { RemovalWatch } from '../peer/removal-watch.ts'
 import { concealing, revealed, revealing } from '../peer/keys/secrets-at-rest.ts'
-import { agreedLevel, agreedRelease } from '../peer/writes/feature-levels.ts'
+import { agreedRelease } from '../peer/writes/feature-levels.ts'
 import { flagsOf, type Settings, version } from './settings.ts'
 import { statusOf } from '../control/status.ts'
 import { nameSuffix } from './suffix.ts'
@@ -97,14 +96,13 @@ export async function runMember(deps: MemberDeps, options: Settings, address: st
       features: apiFeatures,
       store: shown, agreed: concealing(peer.agreed, dataKey), resources, clock, random, metrics, kubelets: access, logger, mainWaitedMs: mainThreadWait(),
       ids: { uid: () => randomUUID(), suffix: (length) => nameSuffix(random.integer.bind(random), length) },
-      isSetBack: () => peer.status()?.history?.rollback?.hasCaughtUp === false,
-      tokenKeys: () => peer.keys.tokenVerifiers(), signToken: (keyId, input) => peer.signing.token(keyId, input), proxyCertificate: () => access.frontProxy(), isMember: (certificate) => isMember(store, certificate), judgePerson: judgeOfPeople(store, () => peer.keys.formerAuthorities()),
+      ...apiGuards(store, peer),
+      tokenKeys: () => peer.keys.tokenVerifiers(), signToken: (keyId, input) => peer.signing.token(keyId, input),
+      proxyCertificate: () => access.frontProxy(),
       peerCredentials: peerCredentials(store, peer, clock),
-      ...nodeTrust(() => peer.peers()),
       images: uploads.answer,
       commands: async (command) => (await import('../control/through-api.ts')).runCommand({ name, routes, logger: logger.child('daemon') }, command),
       release: agreedRelease(store),
-      featureLevel: () => agreedLevel(store),
       isWorking: (work) => isWorking(status(), work),
       audit: {
         directory: new DataDirectory(options.dataDirectory).audit,

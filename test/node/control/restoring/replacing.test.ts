@@ -1,8 +1,8 @@
 // Replacing a project's data against a real API server. The test answers in place of the nodes.
-import { deepEqual, equal, ok, rejects } from 'node:assert/strict'
+import { deepEqual, equal, notDeepEqual, ok, rejects } from 'node:assert/strict'
 import { replaceProject } from '../../../../node/control/restoring/replacing.ts'
 import { discardAbandoned, planStaging, stage, stagedFor } from '../../../../node/backup/projects/staging.ts'
-import { switchData } from '../../../../node/control/restoring/switching.ts'
+import { release, switchData } from '../../../../node/control/restoring/switching.ts'
 import { claimNamed, volumesNamed } from '../../../../node/backup/state/objects.ts'
 import type { RestoringParts } from '../../../../node/backup/state/restoring.ts'
 import { createClient } from '../../../../node/client/client.ts'
@@ -12,11 +12,12 @@ import { type Filling, fillingAnnotation } from '../../../../node/copies/model/r
 import { sessionOf } from '../../../../node/deploy/rollout/session.ts'
 import type { PersistentVolume } from '../../../../node/objects/generated/core-v1.ts'
 import { volumesDirectory } from '../../../../node/objects/volumes/annotations.ts'
-import { isSetAside } from '../../../../node/objects/volumes/set-aside.ts'
+import { isSetAside, setAside } from '../../../../node/objects/volumes/set-aside.ts'
 import { copiedAt } from '../../../../node/objects/volumes/snapshots.ts'
 import { systemClock } from '../../../../node/platform/clock.ts'
 import { ApiFixture } from '../../../support/api/api-fixture.ts'
 import { eventually } from '../../../support/eventually.ts'
+import { ManualClock } from '../../../support/manual-clock.ts'
 import { copy, savedProject } from '../../backup/projects/saved-project.ts'
 
 const claims = ['db', 'files']
@@ -114,6 +115,95 @@ describe('control / restoring / replacing', () => {
     await rejects(switchData(parts, session(), project, plan), /were changed/)
     deepEqual(inUse(), claims)
     await startPod()
+  })
+
+  it('does not switch while a Pod is still terminating, and gives up if it never ends', async () => {
+    const plan = await unpacked()
+    const podApi = parts.client.resource(types.pods)
+    const spec = { nodeName: 'n1', containers: [{ name: 'db', image: 'busybox' }] }
+    await podApi.create({ metadata: { namespace: 'shop', name: 'db' }, spec })
+    const clock = new ManualClock()
+    const hurried = { bootMs: () => clock.bootMs(), wallMs: () => clock.wallMs() }
+    const after = (_ms: number, run: () => void) => {
+      clock.advance(20_000)
+      return parts.clock.after(0, run)
+    }
+    const switching = () => switchData(parts, { ...session(), clock: { ...hurried, after } }, project, plan)
+    await rejects(switching(), /db on n1 does not stop/)
+    ok((await podApi.get('db', 'shop')).metadata.deletionTimestamp)
+    deepEqual(inUse(), claims)
+    await startPod()
+    await podApi.patch('db', 'shop', { status: { phase: 'Failed' } }, { subresource: 'status' })
+    await switching()
+    notDeepEqual(inUse(), claims)
+  })
+
+  const changes: Record<string, () => Promise<unknown>> = {
+    'a claim is being deleted': () => parts.client.resource(types.persistentVolumeClaims).delete('db', 'shop'),
+    'its volume is being deleted': () => parts.client.resource(types.persistentVolumes).delete('db'),
+    'a part turns out not to be unpacked': () => answer({ state: 'failed', message: 'disk full' }),
+  }
+  for (const [change, make] of Object.entries(changes)) {
+    it(`switches nothing if ${change}`, async () => {
+      const plan = await unpacked()
+      await make()
+      await rejects(switchData(parts, session(), project, plan), /were changed/)
+      deepEqual(inUse(), claims)
+    })
+  }
+
+  it('switches nothing if somebody removes the quota that keeps the project stopped', async () => {
+    const plan = await unpacked()
+    const checkpoint = async (): Promise<void> => release(session())
+    await rejects(switchData(parts, { ...session(), checkpoint }, project, plan), /were changed/)
+    deepEqual(inUse(), claims)
+  })
+
+  it('refuses a project that is not there, or that is being deleted', async () => {
+    await parts.client.resource(types.namespaces).delete('shop')
+    for (const namespace of ['shop', 'other'])
+      await rejects(replaceProject(parts, { ...project, namespace }, wish), /not in this cluster/)
+  })
+
+  const obstacles: readonly (readonly [RegExp, () => Promise<unknown>])[] = [
+    [/cordoned/, () => parts.client.resource(types.nodes).patch('n1', undefined, { spec: { unschedulable: true } })],
+    [
+      /is down/,
+      () => {
+        const taints = [{ key: 'node.kubernetes.io/unreachable', effect: 'NoSchedule' }]
+        return parts.client.resource(types.nodes).patch('n1', undefined, { spec: { taints } })
+      },
+    ],
+    [/moved, recovered or deleted/, () => parts.client.resource(types.persistentVolumeClaims).delete('db', 'shop')],
+    [
+      /default also writes to \/srv\/shop/,
+      () => {
+        const volumes = [{ name: 'data', hostPath: { path: '/srv/shop/uploads' } }]
+        const containers = [{ name: 'web', image: 'busybox', volumeMounts: [{ name: 'data', mountPath: '/data' }] }]
+        const pod = { metadata: { namespace: 'default', name: 'other' }, spec: { nodeName: 'n1', volumes, containers } }
+        return parts.client.resource(types.pods).create(pod)
+      },
+    ],
+  ]
+  for (const [refusal, make] of obstacles) {
+    it(`refuses before it unpacks anything: ${refusal.source}`, async () => {
+      await make()
+      await rejects(planStaging(parts, project), refusal)
+    })
+  }
+
+  it('discards only what is staged and still unused', async () => {
+    await stage(parts, 'shop', await planStaging(parts, project))
+    const [taken] = staged().filter(isSetAside)
+    ok(taken)
+    await annotate(taken, { [setAside]: null })
+    await stage(parts, 'shop', [])
+    await discardAbandoned(parts, Number.MAX_SAFE_INTEGER)
+    const left = volumesNamed(parts.store).filter(({ metadata }) => metadata.deletionTimestamp === undefined)
+    deepEqual(
+      left.map(({ metadata }) => metadata.name),
+      [...claims, taken.metadata.name],
+    )
   })
 
   it('starts no Pod after an interrupted switch, until a second run has seen the folders replaced', async () => {

@@ -8,11 +8,21 @@ import { placeOf } from '../../../../node/backup/restoring/staying.ts'
 import { scheduleSecretKey } from '../../../../node/backup/state/scheduled.ts'
 import { createClient } from '../../../../node/client/client.ts'
 import { RestoreReview } from '../../../../node/control/restoring/review.ts'
-import { pendingHosts, respondingEndpoint } from '../../../../node/control/restoring/takeover.ts'
+import {
+  describeRehearsal,
+  pendingHosts,
+  respondingEndpoint,
+  setRehearsal,
+} from '../../../../node/control/restoring/takeover.ts'
 import { pendingWorkloads } from '../../../../node/control/restoring/workloads.ts'
 import { remoteVolumeOf } from '../../../../node/kubelet/pod/remote-volumes.ts'
-import type { ConfigMap, Volume } from '../../../../node/objects/generated/core-v1.ts'
-import { rehearsalAnnotation, rehearsalOf } from '../../../../node/objects/returning/rehearsal.ts'
+import type { ConfigMap, Namespace, Volume } from '../../../../node/objects/generated/core-v1.ts'
+import {
+  rehearsalAnnotation,
+  rehearsalKey,
+  rehearsalOf,
+  withPresentRehearsal,
+} from '../../../../node/objects/returning/rehearsal.ts'
 import { putJson } from '../../../../node/peer/records.ts'
 import { readDnsStatus } from '../../../../node/public-dns/model/status.ts'
 import { foreignRecord, otherCluster } from '../../../../node/public-dns/problems.ts'
@@ -56,6 +66,48 @@ describe('control / restoring', () => {
     await reviewOf({ rehearse: true }).selected(backup, [])
     await put(scheduleSecretKey, {})
     await rejects(reviewOf({ rehearse: true }).selected(backup, []), /backup schedule of its own/)
+  })
+
+  it('refuses to rehearse its own backup, or beside workloads of its own', async () => {
+    await put(featureLevelKey, 11)
+    const own = { ...backup, head: { ...head, cluster: 'new' } }
+    await rejects(reviewOf({ rehearse: true }).selected(own, []), /it made the backup/)
+    for (const key of ['/registry/core/pods/shop/web', '/registry/batch/cronjobs/shop/invoices']) {
+      await put(key, {})
+      await rejects(reviewOf({ rehearse: true }).selected(backup, []), /workloads of its own/)
+      await reviewOf({}).selected(backup, [])
+      await agreed.commit({ conditions: [], writes: [{ kind: 'delete', key }] })
+    }
+  })
+
+  it('makes the cluster passive before the first write, only for a rehearsal, and until it is promoted', async () => {
+    await put(featureLevelKey, 11)
+    api.put('/api/v1/namespaces', { metadata: { name: 'kube-system' } })
+    const namespace = () => api.get<Namespace>('/api/v1/namespaces/kube-system')
+    async function restore(query: { rehearse?: boolean }, from = backup): Promise<string | undefined> {
+      const review = reviewOf(query)
+      const writes = api.writes.length
+      await review.selected(from, [])
+      equal(api.writes.length, writes)
+      await review.beforeWriting([])
+      await put(rehearsalKey, namespace())
+      equal(review.completed(report).origin?.isRehearsal, rehearsalOf(namespace()) !== undefined)
+      return (await describeRehearsal(agreed.store))?.made
+    }
+    equal(await restore({}), undefined)
+    equal(await restore({ rehearse: true }), made)
+    await put('/registry/core/pods/shop/web', {})
+    equal(await restore({ rehearse: true }), made)
+    const later = '2027-01-01T00:00:00Z'
+    equal(await restore({}, { ...backup, head: { ...head, made: later } }), later)
+    await setRehearsal(createClient(api), undefined)
+    equal(rehearsalOf(namespace()), undefined)
+  })
+
+  it('neither starts nor ends a rehearsal by restoring kube-system', () => {
+    const plain = { metadata: { annotations: { note: 'old' } } }
+    const passive = { metadata: { annotations: { note: 'old', [rehearsalAnnotation]: '{}' } } }
+    deepEqual([withPresentRehearsal(plain, passive), withPresentRehearsal(passive, plain)], [passive, plain])
   })
 
   it('stays passive if the annotation is damaged', () => {

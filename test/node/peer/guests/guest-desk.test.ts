@@ -69,6 +69,44 @@ describe('peer / guests / desk', () => {
     equal(readPeers(witness).length, 1)
   }
 
+  it('passes on what a guest may write, and nothing else, for nobody else', async () => {
+    const table = new AgreedTable()
+    const gnu = { peer: 'gnu', name: 'gnu', role: 'guest', addresses: [], zone: '' }
+    const ant = { ...gnu, peer: 'ant', name: 'ant', role: 'peer' }
+    await table.commit({ conditions: [], writes: [gnu, ant].map((one) => putJson(peerKeyOf(one.peer), one)) })
+    let commits = 0
+    const desk = new GuestDesk({
+      store: table.store,
+      clock: systemClock(),
+      leader: () => 'ant',
+      barrier: () => Promise.resolve(),
+      guests: () => [],
+      ask: () => Promise.resolve({ why: 'nobody is asked' }),
+      commit: (transaction) => {
+        commits++
+        return table.commit(withOwnRevision(transaction))
+      },
+    })
+    async function outcome(from: string, command: Uint8Array): Promise<string> {
+      const answer = readWriteAnswer((await desk.answer(from, writeQuestion(command))) ?? new Uint8Array())
+      return typeof answer === 'string' ? answer : answer.kind
+    }
+    const putting = (key: string, value: object) => encodeTransaction({ conditions: [], writes: [putJson(key, value)] })
+    const own = (changes: object) => putting(peerKeyOf('gnu'), { ...gnu, ...changes })
+    equal(await outcome('stranger', own({})), 'behind')
+    equal(await outcome('ant', own({})), 'overloaded')
+    const forbidden = [
+      own({ role: 'peer' }),
+      own({ tunnel: { address: '10.248.0.1', key: btoa('k'.repeat(32)) } }),
+      putting(peerKeyOf('ant'), { ...ant, zone: 'other' }),
+      putting('/registry/core/secrets/default/door', {}),
+      Uint8Array.of(255),
+    ]
+    for (const command of forbidden) equal(await outcome('gnu', command), 'overloaded')
+    equal(commits, 0)
+    equal(await outcome('gnu', own({ zone: 'home' })), 'applied')
+  })
+
   it('a write of a guest that is trusted by then changes the role nowhere', () => overtakenBy('peer'))
 
   it('nor does its repair undo that the trust was revoked meanwhile', () => overtakenBy('peer', 'guest'))
