@@ -24,6 +24,7 @@ shoal() {
     'backups list') ;;
     backup*) set -- "$@" --passphrase-file words ;;
     restore*) set -- "$@" --passphrase-file words --yes ;;
+    undeploy*) set -- "$@" --yes ;;
   esac
   command shoal "$@"
 }`
