@@ -13,6 +13,7 @@ import {
   diskProbeEveryMs,
   diskWriteAllowedMs,
   diskWriteEveryMs,
+  leastFreeInodes,
   secondProbeAfterMs,
 } from './limits.ts'
 import { overdue } from './monitor.ts'
@@ -37,7 +38,7 @@ export function diskProbes(directory: string): DiskProbes {
       await open(existing, 'r+').then((handle) => handle.close(), ifMissing(undefined))
       const { files, ffree } = await statfs(directory)
       // Some file systems do not count inodes.
-      if (files > 0 && ffree === 0) return false
+      if (files > 0 && ffree < leastFreeInodes) return false
       if (writes) await writeFile(file, '\n', { mode: 0o600, flush: true }).then(() => unlink(file))
       return true
     },

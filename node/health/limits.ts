@@ -31,6 +31,9 @@ export const diskProbeAllowedMs = 5_000
 /** For a synced write, and for the wait for a thread of the pool. An SD card under load takes seconds. */
 export const diskWriteAllowedMs = 12_000
 
+/** Fewer are too few to start Pods. A limit of 0 would make the node healthy with each file that is deleted. */
+export const leastFreeInodes = 256
+
 /** The pause between two readings of the network counters. A follower loses its works after it has lagged for 5 s. */
 export const transferCheckEveryMs = 2_000
 /** An interface that carries this much may fill a slow home line. */

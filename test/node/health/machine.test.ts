@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { silentLogger } from '../../../node/base/logger.ts'
 import { noMetrics } from '../../../node/base/metrics.ts'
+import { diskProbes } from '../../../node/health/disk.ts'
 import { watchMachine } from '../../../node/health/machine-checks.ts'
 import { type NodeChecks, nodeChecks } from '../../../node/health/node-checks.ts'
 import { criRuntime } from '../../../node/kubelet/runtime/cri.ts'
@@ -50,7 +51,7 @@ describe('health / on a real machine', () => {
 
   it('finds a file system that is frozen, read-only or out of inodes, and its recovery', async function () {
     if (process.getuid?.() !== 0) skipBecause(this, 'loop devices need root')
-    const disk = makeDisk('ext4', 8, ['-N', '32'])
+    const disk = makeDisk('ext4', 8, ['-N', '512'])
     try {
       await start(disk.folder)
       execFileSync('fsfreeze', ['--freeze', disk.folder])
@@ -64,6 +65,8 @@ describe('health / on a real machine', () => {
       for (let left = statfsSync(disk.folder).ffree; left > 0; left--) writeFileSync(join(disk.folder, `${left}`), '')
       await reported('diskErrors')
       rmSync(join(disk.folder, '1'))
+      equal(await diskProbes(disk.folder).probe(false), false, 'one free inode is no recovery')
+      for (let file = 2; file < 400; file++) rmSync(join(disk.folder, `${file}`))
       await reported()
     } finally {
       disk.remove()

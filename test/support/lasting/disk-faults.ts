@@ -45,7 +45,7 @@ export async function makeReadOnly(disk: string): Promise<void> {
   await writeFile(`/sys/fs/ext4/${basename(device)}/trigger_fs_error`, 'a test')
 }
 
-/** Creates empty files until there is no inode left. */
+/** Creates empty files until there is no inode left, and goes on taking those that become free. */
 export async function useUpInodes(disk: string): Promise<Heal> {
   const folder = join(disk, 'ballast')
   await mkdir(folder)
@@ -54,5 +54,12 @@ export async function useUpInodes(disk: string): Promise<Heal> {
   await execute('sh', ['-c', script], { cwd: folder })
   const { ffree } = await statfs(disk)
   if (ffree > 100) throw new Error(`${disk} still has ${ffree} inodes`)
-  return () => rm(folder, { recursive: true })
+  const again = 'while sleep 1; do while mktemp -p . > /dev/null; do :; done; done'
+  const taker = spawn('setpriv', ['--pdeathsig', 'KILL', 'sh', '-c', again], { cwd: folder, stdio: 'ignore' })
+  const closed = once(taker, 'close')
+  return async () => {
+    taker.kill()
+    await closed
+    await rm(folder, { recursive: true, maxRetries: 3 })
+  }
 }
