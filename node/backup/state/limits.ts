@@ -31,6 +31,8 @@ export const restoreLinesMost = 1_000
 
 /** How often a backup looks whether the copies of its volumes are there. */
 export const volumesLookMs = 500
+/** How often it checks meanwhile that the place still responds. */
+export const placeProbeMs = 60_000
 /**
  * So long it waits for a volume that is held up, and then lacks it: while people wait, and on a schedule, where a
  * reboot should do no harm.

@@ -20,15 +20,17 @@ import {
 } from '../../copies/api.ts'
 import { homeOf } from '../../objects/volumes/matching.ts'
 import type { StateReader } from '../../store/types.ts'
+import { placeFailed } from '../errors.ts'
 import type { BackupVolume } from '../file/types.ts'
 import { type PlannedFolder, titlesOf } from './contents.ts'
 import { folderVolumeName, saveFolderVolume } from '../folders/volumes.ts'
 import { hasSnapshot } from '../places/marks.ts'
+import { backupPrefix } from '../places/names.ts'
 import type { Place } from '../places/types.ts'
 import { type Standing, standingOf } from '../volumes/saving.ts'
 import type { Selection } from '../volumes/selection.ts'
 import { captureGroups, claimSource, type Source } from '../volumes/sources.ts'
-import { volumesLookMs } from './limits.ts'
+import { placeProbeMs, volumesLookMs } from './limits.ts'
 import { nodeNamed, volumesNamed } from './objects.ts'
 import { holdKey, lastingSubjects } from './transient.ts'
 
@@ -71,13 +73,22 @@ export async function saveVolumes(
   const others = volumesNamed(store).filter(({ metadata }) => !included.has(metadata.name))
   await withdrawUnanswered(client, others, order.by)
   const found: BackupVolume[] = []
-  for (const outcome of await new Asking(parts, order).run(sourcesNow)) {
+  for (const outcome of await new Asking(parts, order).run(sourcesNow, () => probe(place))) {
     const { titles, exclude } = outcome
     const saved = await asSaved(place, outcome)
     found.push(...titles.map((claim) => ({ claim, ...saved, ...(exclude.length === 0 ? {} : { exclude }) })))
   }
   const lost = folders.flatMap(titlesOf).filter((title) => !found.some(({ claim }) => claim === title))
   return [...found, ...lost.map((claim) => ({ claim, lack: 'its PersistentVolume was deleted' }))]
+}
+
+/** Lets the watchdog see a place that hangs. If the place refuses, the copies say so, and may still succeed later. */
+async function probe(place: Place): Promise<void> {
+  try {
+    await place.list(backupPrefix)
+  } catch (error) {
+    if (!placeFailed.is(error)) throw error
+  }
 }
 
 function folderSource(store: StateReader, folder: PlannedFolder): readonly Source[] {
@@ -126,8 +137,9 @@ class Asking {
   }
 
   /** Volumes that are made meanwhile are asked, too. */
-  async run(sourcesNow: () => readonly Source[]): Promise<readonly Outcome[]> {
+  async run(sourcesNow: () => readonly Source[], probePlace: () => Promise<void>): Promise<readonly Outcome[]> {
     const { clock } = this.#parts
+    let probedMs = clock.bootMs()
     const deadlineMs = clock.bootMs() + this.#order.timeoutMs
     for (;;) {
       const sources = sourcesNow()
@@ -138,6 +150,10 @@ class Asking {
       const awaited = outcomes.filter((outcome) => this.#isAwaited(outcome))
       if (awaited.length === 0 || clock.bootMs() >= deadlineMs) return outcomes
       await delay(clock, volumesLookMs)
+      if (clock.bootMs() - probedMs >= placeProbeMs) {
+        await probePlace()
+        probedMs = clock.bootMs()
+      }
       this.#order.check?.()
     }
   }

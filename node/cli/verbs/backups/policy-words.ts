@@ -6,6 +6,7 @@ import { periods } from '../../../backup/retention.ts'
 import { trialStartField } from '../../../backup/schedule.ts'
 import { exclusionsIn, isSelected, selectionIn } from '../../../backup/volumes/selection.ts'
 import type { BackupSource } from '../../../base/control.ts'
+import { durationMs } from '../../../base/durations.ts'
 import { table } from '../../table.ts'
 
 const hasVolumes = (fields: PolicyFields): boolean => fields['volumes'] === 'true'
@@ -87,16 +88,22 @@ export function changeNotes(
   before: PolicyFields,
   after: PolicyFields,
   sources: readonly Pick<BackupSource, 'name'>[],
+  held: PolicyView['held'],
 ): readonly string[] {
   const images = hasVolumes(before) && !hasVolumes(after) ? ['built or loaded images'] : []
   const leftOut = [...leftOutBy(before, after, sources), ...images]
-  const counts = ['keep', ...periods.map((period) => `keep-${period}`)]
-  const keepsFewer = counts.some((name) => Number(after[name] ?? 0) < Number(before[name] ?? 0))
+  const countsOf = (fields: PolicyFields): readonly number[] =>
+    [fields['keep'] ?? keepDefault, ...periods.map((period) => fields[`keep-${period}`] ?? 0)].map(Number)
+  const keepsFewer = countsOf(after).some((count, at) => count < (countsOf(before)[at] ?? 0))
+  const holdsShorter = (durationMs(keepRemovedText(after)) ?? 0) < (durationMs(keepRemovedText(before)) ?? 0)
   const included = selectionIn(before).exclude.filter((pattern) => !selectionIn(after).exclude.includes(pattern))
   return [
     ...(leftOut.length === 0 ? [] : [`Later backups leave out ${leftOut.join(', ')}.`]),
     ...(included.length === 0 ? [] : [`No longer excluded: ${included.join(', ')}`]),
     ...(keepsFewer ? [`The retention was ${retentionText(before)}. Backups beyond the new one are deleted.`] : []),
+    ...(holdsShorter
+      ? held.map(({ name, data }) => `${name}, the last backup with ${data.join(', ')}, is deleted sooner.`)
+      : []),
     ...(before['to'] === after['to'] ? [] : [`The backups in ${before['to']} stay there, and are no longer pruned.`]),
   ]
 }

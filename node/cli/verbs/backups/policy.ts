@@ -183,7 +183,7 @@ export async function setPolicy(context: CliContext, flags: PolicyFlags, target?
   plainChange(flags, undefined)
   if (target !== undefined) checkOnPeers(context, flags, target)
   const known = await policyIfKnown(context, flags)
-  const { fields: stored, isSealed = false } = (known === 'older' ? undefined : known) ?? {}
+  const { fields: stored, isSealed = false, held = [] } = (known === 'older' ? undefined : known) ?? {}
   const plain = plainChange(flags, stored)
   if (known === 'older') await checkOlderDaemon(context, flags, plain)
   const withVolumes = flags.volumes ?? stored?.['volumes'] === 'true'
@@ -202,7 +202,7 @@ export async function setPolicy(context: CliContext, flags: PolicyFlags, target?
   scheduleIn({ ...after, passphrase: 'the daemon checks it' })
   if (stored !== undefined) {
     const sources = mayNarrow(stored, after) ? await sourcesOf(context, flags, selectionIn(stored)) : []
-    for (const note of changeNotes(stored, after, sources)) context.err(note)
+    for (const note of changeNotes(stored, after, sources, held)) context.err(note)
   }
   const summary = `${contentsText(after)} to ${after['to']} ${timesText(after)}, and keep ${retentionText(after)}`
   if (flags.dryRun === true) {

@@ -47,6 +47,14 @@ describe('backup / policy / changes', () => {
     })
   }
 
+  it('names the last backups of removed data when their time is shortened', async () => {
+    const held = [{ name: 'old.backup', data: ['blog/posts'], until: backup.saved }]
+    await command.serve({ ...routes, 'GET /backup/policy': () => Promise.resolve({ policy: { fields, held } }) })
+    const said = async (time: string) => (await command.ask('backups', 'policy', '--keep-removed', time)).err.join()
+    match(await said('0'), /old\.backup, the last backup with blog\/posts, is deleted sooner/)
+    equal((await said('100d')).includes('old.backup'), false)
+  })
+
   it('sends no change to a daemon of 0.3.0 that would drop the volumes, or ignore a field', async () => {
     await command.serve(routes)
     for (const line of ['backup /nas --every 1d', 'backup /nas --every 1d --no-volumes --at 03:00', 'backup --now'])

@@ -1,5 +1,8 @@
 // A backup names a copy of a volume as current only if it was taken for this backup and lies in the place.
 import { deepEqual, ok, rejects } from 'node:assert/strict'
+import { setImmediate as turn } from 'node:timers/promises'
+import { placeFailed } from '../../../../node/backup/errors.ts'
+import { Watchdog } from '../../../../node/backup/places/watchdog.ts'
 import { outputMarks } from '../../../../node/base/findings/output-marks.ts'
 import { volumesLookMs } from '../../../../node/backup/state/limits.ts'
 import { saveVolumes } from '../../../../node/backup/state/saving-volumes.ts'
@@ -75,6 +78,23 @@ describe('backup / state / saving volumes', () => {
   }
   const answered = (tags: readonly string[]): Partial<CopyRecord> => ({
     repositories: [makeRepository(bucketHolder, [earlier, makeSnapshot(2, undefined, { tags })])],
+  })
+
+  it('is given up if the place begins to hang while a copy is under way, and not if it only refuses', async () => {
+    await site.add('nodes', makeNode('a'))
+    await site.add('persistentvolumes', copied)
+    const { clock } = site.api
+    let probes = 0
+    const refusal = placeFailed.make({ address: site.directory, doing: 'list files', reason: 'busy' })
+    site.place.list = () => (++probes < 3 ? Promise.reject(refusal) : Promise.withResolvers<never>().promise)
+    const order = { by: 'backup', to: bucketHolder, patienceMs: 3_600_000, timeoutMs: 3_600_000 }
+    const saving = new Watchdog(clock, site.place).run((place, check) =>
+      saveVolumes(site.parts, place, { ...order, check }),
+    )
+    const failed = rejects(saving, /cannot list files .* no progress for 10 minutes/)
+    for (let minute = 0; minute < 20; minute++) await turn().then(() => clock.advance(60_000))
+    deepEqual(probes, 3)
+    await failed
   })
 
   it('takes no copy of a project whose data a restore is switching', async () => {
