@@ -65,7 +65,7 @@ describe('notify / protection', () => {
     match(read().advice[0]?.remedy ?? '', /shoal backup \S+ --every 1d --volumes`$/)
     await schedule({ volumes: undefined }, { volumes: 'false' })
     deepEqual(states(), [['unprotected', undefined]])
-    match(read().advice[0]?.remedy ?? '', /^Repeat .*--volumes/)
+    match(read().advice[0]?.remedy ?? '', /`shoal backups policy --volumes`/)
   })
 
   it('accepts a manual backup for a week', async () => {
