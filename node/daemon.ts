@@ -329,7 +329,19 @@ class Daemon {
       }))
       return
     }
-    const deps: MemberDeps = { clock, metrics, logger, random: seededRandom(seed), store, journal: this.#journal, peer, location, checks, run: (part) => this.#run(part), farewell }
+    const deps: MemberDeps = {
+      clock,
+      metrics,
+      logger,
+      random: seededRandom(seed),
+      store,
+      journal: this.#journal,
+      peer,
+      location,
+      checks,
+      run: (part) => this.#run(part),
+      farewell,
+    }
     const [address = this.#address] = location.internal()
     if (role === 'guest') {
       const [{ runGuest }] = await Promise.all([import('./daemon/guest.ts'), peer.time.known(timeKnownMs)])

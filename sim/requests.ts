@@ -112,7 +112,8 @@ export class Requests {
       if (nowUs < write.untilUs) continue
       const result = fateByState(write, machine.resultsOf(this.#peer), false)
       const isOwn = result?.kind === 'applied' || result?.kind === 'refused'
-      demand(!isOwn, 'liveness', () => `${this.#peer} knows what became of its write ${counter} (${result?.kind}), and did not tell who waits for it`)
+      demand(!isOwn, 'liveness', () =>
+        `${this.#peer} knows what became of its write ${counter} (${result?.kind}), and did not tell who waits for it`)
       this.#settle(counter, { kind: 'maybe' })
     }
     for (const [context, read] of this.#reads) {

@@ -102,7 +102,9 @@ class OverHttp implements HttpTransport {
     const { hedgeAfterMs } = this.#options
     if (hedgeAfterMs !== undefined && servers.length > 1 && request.method === 'GET' && request.isSticky !== true) {
       const send: Send = (server, lost) =>
-        agent.request(this.#asHttp(request, server, token, signal === undefined ? lost : AbortSignal.any([signal, lost])))
+        agent.request(
+          this.#asHttp(request, server, token, signal === undefined ? lost : AbortSignal.any([signal, lost])),
+        )
       return this.#hedged(send, hedgeAfterMs, signal)
     }
     let failure: unknown

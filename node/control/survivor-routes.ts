@@ -29,17 +29,38 @@ type ExaminedPeer = Pick<Peer, 'survivors' | 'agreed' | 'health' | 'time' | 'ide
 type Complete = (report: DoctorReport) => Promise<DoctorReport>
 
 /** The routes of `shoal doctor`, of the paths between machines, and of taking a newer incarnation: every machine has them. */
-export function doctorRoutes(peer: ExaminedPeer, network: ExamineNetwork = () => Promise.resolve([]), location?: Located, complete?: Complete, checker?: PodNetworkChecker): ControlRoutes {
+export function doctorRoutes(
+  peer: ExaminedPeer,
+  network: ExamineNetwork = () => Promise.resolve([]),
+  location?: Located,
+  complete?: Complete,
+  checker?: PodNetworkChecker,
+): ControlRoutes {
   const { survivors, agreed, health } = peer
   const examine = async (): Promise<DoctorReport> => {
     const names = new Set(survivors.examined().asked.map(({ name }) => name))
-    const [{ findings, ...seen }, more, below, podNetwork, exposure] = await Promise.all([survivors.examine(), network((node) => names.has(node)), location?.examine(), checker?.check(), checker?.exposure()])
+    const [{ findings, ...seen }, more, below, podNetwork, exposure] = await Promise.all([
+      survivors.examine(),
+      network((node) => names.has(node)),
+      location?.examine(),
+      checker?.check(),
+      checker?.exposure(),
+    ])
     const tried = (podNetwork ?? []).flatMap(podNetworkProblems)
     const disks = [...agreed.disks.troubles(), ...healthFindings(health)]
     const exceptions = ownExceptionFindings()
-    const own = { ...below, findings: [...disks, ...below?.findings ?? [], ...findings, ...more, ...tried, ...exceptions], ...seen, podNetwork, exposure }
+    const own = {
+      ...below,
+      findings: [...disks, ...(below?.findings ?? []), ...findings, ...more, ...tried, ...exceptions],
+      ...seen,
+      podNetwork,
+      exposure,
+    }
     const report = await complete?.(own) ?? own
-    return { ...report, findings: report.findings.toSorted((a, b) => Number(a.level === 'warning') - Number(b.level === 'warning')) }
+    return {
+      ...report,
+      findings: report.findings.toSorted((a, b) => Number(a.level === 'warning') - Number(b.level === 'warning')),
+    }
   }
   return handling({
     doctor: () => {
@@ -56,7 +77,14 @@ export function doctorRoutes(peer: ExaminedPeer, network: ExamineNetwork = () =>
 }
 
 /** The same with those of `shoal recover`. */
-export function survivorRoutes(peer: ExaminedPeer & Pick<Peer, 'keys'>, clock: Clock, network?: ExamineNetwork, location?: Located, complete?: Complete, checker?: PodNetworkChecker): ControlRoutes {
+export function survivorRoutes(
+  peer: ExaminedPeer & Pick<Peer, 'keys'>,
+  clock: Clock,
+  network?: ExamineNetwork,
+  location?: Located,
+  complete?: Complete,
+  checker?: PodNetworkChecker,
+): ControlRoutes {
   const { survivors, keys } = peer
   return {
     ...doctorRoutes(peer, network, location, complete, checker),

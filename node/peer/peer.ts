@@ -140,7 +140,8 @@ export class Peer implements Startable {
     const refusals = new Refusals({ clock, logger, metrics })
     this.#others = new Others({ members: this.members, peers: () => this.#peers, known: () => this.identity.file.peers, attached: () => this.status()?.attachment?.holders }, self)
     this.#fullPeers = new FullPeers({ clock, ask, peers: () => this.#others.full() })
-    this.#guest = file.role === 'guest' ? new Guest({ store, clock, ask, peers: this.#fullPeers, isShort: deps.machine === undefined, changed: () => this.#applied() }, self) : undefined
+    const ofGuest = { store, clock, ask, peers: this.#fullPeers, isShort: deps.machine === undefined }
+    this.#guest = file.role === 'guest' ? new Guest({ ...ofGuest, changed: () => this.#applied() }, self) : undefined
     this.#guestDesk = file.role === 'peer' ? new GuestDesk({
       store, clock, ask, commit, leader: () => this.status()?.leader, barrier: (timeoutMs) => this.agreed.barrier(timeoutMs),
       guests: () => (this.status()?.leader === self ? this.#others.liveGuests() : []), attached: () => this.status()?.attachment?.machines,
@@ -173,8 +174,8 @@ export class Peer implements Startable {
     this.rotation = new Rotation({ store, clock, logger, keys: this.keys, commit }, self, cluster)
     const desk = new JoinDesk({ store, clock, logger, keys: this.keys, signing: this.signing, commit, answers: async (peer) => peer === self || 'frame' in await ask(peer, Buffer.from('{}')) }, { cluster, lineage: { incarnation, left }, self, holders: settings.holders })
     this.survivors = new Survivors({
-      directory: deps.directory, store, clock, logger, members: this.members, version: settings.version, agreed: this.agreed,
-      identity: () => this.identity, status: () => this.status(), peers: () => this.#peers,
+      directory: deps.directory, store, clock, logger, members: this.members, version: settings.version,
+      agreed: this.agreed, identity: () => this.identity, status: () => this.status(), peers: () => this.#peers,
       ask, sharesTime: () => this.time.isShared, opensKeys: () => this.keys.authority() !== undefined, recover: deps.recover, left: (error) => this.#fail(error),
     })
     this.#answering = new Answering({

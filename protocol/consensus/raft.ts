@@ -4,9 +4,15 @@
 import { assert, unreachable } from '../base/assert.ts'
 import { membersOf, refuseChange } from './configuration.ts'
 import { RaftCore } from './core.ts'
-import { campaign, checkLeadership, electionIsDue, handleTimeoutNow, handleVoteReply, handleVoteRequest, majorityHeard, ownVoteSaved, tickElection } from './election.ts'
+import {
+  campaign, checkLeadership, electionIsDue, handleTimeoutNow, handleVoteReply, handleVoteRequest, majorityHeard,
+  ownVoteSaved, tickElection,
+} from './election.ts'
 import { followConfiguration, leadingOf } from './leading.ts'
-import { damagedQuietMs, damagedSilentMs, electionMaxMs, electionMinMs, keptBytes, keptEntries, lostLeaderSpreadMs, maxUncommittedBytes, maxUncommittedEntries, maxUnsavedBytes } from './limits.ts'
+import {
+  damagedQuietMs, damagedSilentMs, electionMaxMs, electionMinMs, keptBytes, keptEntries, lostLeaderSpreadMs,
+  maxUncommittedBytes, maxUncommittedEntries, maxUnsavedBytes,
+} from './limits.ts'
 import { commitByCounting, flush, handleAppend, handleAppendReply, passLeadership, replicationDueMs, standbysLeftBehind, takeRead, tickReplication } from './replication.ts'
 import { RollbackControl } from './rollback.ts'
 import { adoptTerm, answerOldTerm, hearLeader, type RaftMessage } from './terms.ts'

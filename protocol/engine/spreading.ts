@@ -357,8 +357,8 @@ export class Spreading {
   }
 
   /**
-   * Leader: the committed entries that `peer` lacks up to `index`; none for those whom it feeds itself. `applied` is how
-   * far the peer says it is. A proposal does not say that.
+   * Leader: the committed entries that `peer` lacks up to `index`; none for those whom it feeds itself. `applied` is
+   * how far the peer says it is. A proposal does not say that.
    */
   entriesFor(peer: PeerId, applied: LogIndex | undefined, index: LogIndex): readonly Entry[] {
     const { raft, self } = this.#deps

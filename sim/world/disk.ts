@@ -213,7 +213,11 @@ export class Disk {
     }
     assert(entries.length === 0 || entries[0]?.index === begin.index + 1, 'log and state join')
     const { memory } = this
-    return { log: { hardState, snapshot, begin, entries, mayVote, memory }, state: this.#state, fetchFrom: stateMissing ? snapshot.index : undefined }
+    return {
+      log: { hardState, snapshot, begin, entries, mayVote, memory },
+      state: this.#state,
+      fetchFrom: stateMissing ? snapshot.index : undefined,
+    }
   }
 
   /** The log as it will be once everything written is synced: what the process believes it has. */

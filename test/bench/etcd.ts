@@ -54,7 +54,8 @@ export class Etcd {
     const endpoints = names.map((_, at) => `127.0.0.1:${ports[names.length + at] ?? 0}`)
     const initial = names.map((name, at) => `${name}=${peerUrl(at)}`).join(',')
     const members = names.map((name, at) => spawn(binary, [
-      '--name', name, '--data-dir', join(disks?.[at] ?? root, name), '--initial-cluster', initial, '--initial-cluster-state', 'new',
+      '--name', name, '--data-dir', join(disks?.[at] ?? root, name), '--initial-cluster', initial,
+      '--initial-cluster-state', 'new',
       '--listen-peer-urls', peerUrl(at), '--initial-advertise-peer-urls', peerUrl(at),
       '--listen-client-urls', `http://${endpoints[at] ?? ''}`, '--advertise-client-urls', `http://${endpoints[at] ?? ''}`,
       '--quota-backend-bytes', String(8 * 1024 ** 3), '--auto-compaction-retention', '1000', '--auto-compaction-mode', 'revision', '--logger', 'zap', '--log-outputs', join(root, `${name}.log`), '--log-level', 'error',

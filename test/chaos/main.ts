@@ -32,7 +32,19 @@ const usage = `npm run test:chaos -- [OPTIONS]
   --report FILE   write the report as JSON
 `
 const text = { type: 'string' } as const
-const { values } = parseArgs({ options: { minutes: text, seed: text, peers: text, voters: text, kills: text, lasting: text, history: text, report: text, help: { type: 'boolean' } } })
+const { values } = parseArgs({
+  options: {
+    minutes: text,
+    seed: text,
+    peers: text,
+    voters: text,
+    kills: text,
+    lasting: text,
+    history: text,
+    report: text,
+    help: { type: 'boolean' },
+  },
+})
 if (values.help === true) {
   process.stdout.write(usage)
   process.exit(0)
@@ -126,7 +138,13 @@ async function run(cluster: TestCluster, faulty?: FaultyCluster): Promise<readon
   if (one === undefined) throw new Error('a cluster has peers')
   const list = await listOf(one, collection)
   const written = history.operations.map((operation) => operation.version).filter((version) => version > 0)
-  const verdicts = [...first, ...judgeHistory(history, clients), judgeWrites(history, list), judgeWatchers(watchers, list, written), await judgeStates(well)]
+  const verdicts = [
+    ...first,
+    ...judgeHistory(history, clients),
+    judgeWrites(history, list),
+    judgeWatchers(watchers, list, written),
+    await judgeStates(well),
+  ]
   stop.abort()
   await watching
   for (const peer of peers) peer.close()
@@ -136,7 +154,8 @@ async function run(cluster: TestCluster, faulty?: FaultyCluster): Promise<readon
 
 const ofSchedule = kills > 0 ? `${kills} kills` : `${minutes} minutes`
 const plan = lasting.length > 0 ? lasting.map(({ name }) => name).join(' then ') : ofSchedule
-say(`chaos: seed ${seed}, ${peerCount} peers of which ${voters} vote, ${plan}, load ${loadavg().map((load) => load.toFixed(1)).join(' ')}`)
+const loads = loadavg().map((load) => load.toFixed(1)).join(' ')
+say(`chaos: seed ${seed}, ${peerCount} peers of which ${voters} vote, ${plan}, load ${loads}`)
 const faulty = lasting.length > 0 ? await FaultyCluster.up(peerCount) : undefined
 const cluster = faulty?.cluster ?? await TestCluster.up('--peers', String(peerCount), '--voters', String(voters))
 let verdicts: readonly Verdict[] = []

@@ -469,5 +469,8 @@ const loopMutants: readonly Mutant[] = [
 ]
 
 /** Every wrong variant. */
-export const mutants: readonly Mutant[] = [...loopMutants, ...elections, ...log, ...answers, ...standbys, ...changes, ...readMutants, ...stateMutants, ...clusterMutants, ...memoryMutants, ...leaseMutants, ...lateMutants, ...timeMutants, ...watchMutants, ...liarMutants, ...guestMutants, ...largeMutants, ...attachmentMutants, ...tieMutants,
-  ...rollbackMutants, ...healthMutants]
+export const mutants: readonly Mutant[] = [
+  ...loopMutants, ...elections, ...log, ...answers, ...standbys, ...changes, ...readMutants, ...stateMutants,
+  ...clusterMutants, ...memoryMutants, ...leaseMutants, ...lateMutants, ...timeMutants, ...watchMutants, ...liarMutants,
+  ...guestMutants, ...largeMutants, ...attachmentMutants, ...tieMutants, ...rollbackMutants, ...healthMutants,
+]

@@ -37,6 +37,7 @@ export const declaredPackages: Readonly<Record<string, readonly string[]>> = {
   'test/machines/': emulator,
   'as-user': ['e2fsprogs'],
   'chaos-lasting': ['e2fsprogs'],
+  flags: ['bubblewrap'],
   'guard-mutants': ['bubblewrap'],
   'guard-mutants-sample': ['bubblewrap'],
   integration: [

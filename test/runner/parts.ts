@@ -49,6 +49,9 @@ const withoutCluster = (name: string): Job => ({
 const unit = withoutCluster('unit')
 const integration = withoutCluster('integration')
 
+/** An integration test that `npm test` runs too, so that no change ignores a flag. It waits much of its time. */
+const flags: Job = { name: 'flags', command: `${asRoot} mocha test/integration/guards/flags.test.ts`, cores: 0.6 }
+
 const sim: Job = { name: 'sim', command: 'mocha test/sim/seeds.test.ts', cores: 0 }
 const simSample: Job = { ...sim, name: 'sim-sample', command: `${sim.command} --fail-zero --fgrep 'seeds 1 to 30 '` }
 
@@ -322,7 +325,7 @@ const machines = testsIn('test/machines').map((name) =>
   }),
 )
 
-const npmTest = [types, simSample, ...named(cluster, 'e2e-web'), unit]
+const npmTest = [types, simSample, ...named(cluster, 'e2e-web'), flags, unit]
 
 /** Jobs that run some of the tests of another job. */
 const samples = [simSample, mutantsSample, guardMutantsSample, browserSample]
@@ -334,6 +337,7 @@ const all = [
     shellcheck,
     sim,
     unit,
+    flags,
     integration,
     ...cluster,
     mutants,

@@ -11,6 +11,7 @@ const inOtherJobs = [
   'test/node/**/*.long.test.ts',
   'test/sim/seeds.test.ts',
   'test/integration/kubelet-containerd.test.ts',
+  'test/integration/guards/flags.test.ts',
 ]
 
 const slowModules = /^node:(child_process|dgram|http|http2|https|net|tls)$|^node\/peer\/peer\.ts$/

@@ -17,7 +17,12 @@ export const benchVerb = defineVerb({
   flags: [
     ['--json', 'print every result and its bound as JSON'],
     ['--quick', 'run fewer rounds, to check that the benchmark works'],
-    ['--only <stages>', 'run only these stages of api (create1,watch1000,quota), parts of size (overload) or ingress (rates,memory,crowds), faults of heal (crashes,lasting,slow-disk), activities of power-cuts (boot,move), or layouts of uptime and notify (one-home,lan)'],
+    [
+      '--only <stages>',
+      'run only these stages of api (create1,watch1000,quota), parts of size (overload) or ingress ' +
+        '(rates,memory,crowds), faults of heal (crashes,lasting,slow-disk), activities of power-cuts (boot,move), ' +
+        'or layouts of uptime and notify (one-home,lan)',
+    ],
     ['--seed <n>', 'for uptime and power-cuts: the seed of their faults (default: 1)'],
     ['--steps <n>', 'for year: the number of steps; every 52 steps use a new cluster and the next --seed (default: 52)'],
     ['--replay <steps>', 'for year: repeat the steps that a failed run printed'],

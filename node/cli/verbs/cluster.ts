@@ -18,7 +18,9 @@ import { commandForbidden } from '../remote/errors.ts'
 import { kubeconfigFlags, targetFlags, type TargetFlags } from '../remote/flags.ts'
 import { rememberServers } from '../remote/known-servers.ts'
 import { sizeText } from '../sizes.ts'
-import { askDaemon, avoidSilentDaemon, findTarget, rememberNodes, requireOwnMachine, withPrintedServer } from '../target.ts'
+import {
+  askDaemon, avoidSilentDaemon, findTarget, rememberNodes, requireOwnMachine, withPrintedServer,
+} from '../target.ts'
 import { table } from '../table.ts'
 import { type CliContext, defineVerb, type Flags, jsonFlag } from '../verb.ts'
 import { backupTrialLine, complaintLines, volumeLines } from '../volume-words.ts'

@@ -71,7 +71,8 @@ export const recoverVerb = defineVerb({
   run: async (context, _args, flags) => {
     const modes = givenFlags(flags, ['keep', 'bumpRevision', 'alone', 'rejoin', 'newKeys'])
     const isChoice = flags.keep !== undefined || flags.bumpRevision === true
-    if (isChoice && modes.length > 1) throw badArgument.make({ argument: modes.join(' '), expected: 'only one of them' })
+    if (isChoice && modes.length > 1)
+      throw badArgument.make({ argument: modes.join(' '), expected: 'only one of them' })
     if (flags.keep !== undefined) return keepSide(context, flags, flags.keep)
     if (flags.bumpRevision === true && flags.json === true)
       throw badArgument.make({ argument: '--bump-revision --json', expected: 'only one of them' })

@@ -16,7 +16,8 @@ export const serviceNotRunning = defineError<{ readonly service: string; readonl
   code: 'SHOAL_SERVICE_NOT_RUNNING',
   message: ({ service, reason }) => `${service} ${reason}`,
   remedy:
-    '`shoal ps --all` lists its containers, `shoal why` explains failures, and `shoal start` starts a stopped service. ' +
+    '`shoal ps --all` lists its containers, `shoal why` explains failures, ' +
+    'and `shoal start` starts a stopped service. ' +
     "`shoal run` reaches the service's volumes while it is down, also on a full disk.",
 })
 

@@ -110,7 +110,11 @@ function unanswered(own: Sight, silent: Looked, looked: readonly Looked[]): Repo
 /** Why a peer did not answer, from what the system said when it was dialled. */
 function unreachable({ record, why, small }: Looked): Observation {
   const at = `${(record.endpoints === undefined ? hostsOf(record.addresses) : endpointsOf(record.endpoints).map(({ host }) => host)).join(', ') || 'an unknown address'}, TCP port ${portsOf(record.addresses)}`
-  if (small === true) return broken('path-mtu', `${record.name} answers short messages and no long ones (${at}): something on the way drops large packets`)
+  if (small === true)
+    return broken(
+      'path-mtu',
+      `${record.name} answers short messages and no long ones (${at}): something on the way drops large packets`,
+    )
   if (/ECONNREFUSED/.test(why)) return broken('daemon-not-listening', `nothing listens at ${record.name} (${at}): the node is up, but its daemon is stopped or uses another port`, 'Run `systemctl status shoal` there.')
   if (/EHOSTUNREACH|ENETUNREACH/.test(why)) return broken('node-no-response', `there is no route to ${record.name} (${at}): the node is off, or the route is missing`, 'Start it, or check the routes.')
   if (/remote peer|identity|peer id/i.test(why)) return broken('node-key-mismatch', `a machine with another key answers in place of ${record.name} (${at}): the address is taken, or its data directory was replaced`)

@@ -108,7 +108,8 @@ describe('health / packet loss', () => {
   it('knows a node by any of its addresses, and leaves strangers out', () => {
     const addresses = ['/ip4/10.214.0.2/tcp/7447']
     const endpoints = ['/ip4/192.0.2.2/tcp/7447']
-    const listed = `0  0  [::ffff:192.0.2.1]:7447  [::ffff:192.0.2.2]:4000 data_segs_out:9 bytes_retrans:70 retrans:1/4 minrtt:0.25
+    const counters = 'data_segs_out:9 bytes_retrans:70 retrans:1/4 minrtt:0.25'
+    const listed = `0  0  [::ffff:192.0.2.1]:7447  [::ffff:192.0.2.2]:4000 ${counters}
 0  0  192.0.2.1:7447  192.0.2.9:4000 cubic data_segs_out:9\n`
     const found = parseConnections(listed, [{ peer: 'b', name: 'b', role: 'peer', zone: '', addresses, endpoints }])
     deepEqual([...found.values()], [{ peer: 'b', sent: 9, retransmitted: 4, leastRoundTripMs: 0.25 }])

@@ -38,10 +38,12 @@ describe('network / examination', () => {
         'UDP port 8472',
       ).map(({ text }) => text)
     deepEqual(texts(['tunnel']), [
-      'packets for Pods of bee do not arrive: a firewall drops UDP port 8472, there or on the way. Open it in the firewalls between ant and bee, and check that path for packet loss.',
+      'packets for Pods of bee do not arrive: a firewall drops UDP port 8472, there or on the way. Open it in ' +
+        'the firewalls between ant and bee, and check that path for packet loss.',
     ])
     deepEqual(texts(['kubelet', 'tunnel']), [
-      'TCP port 10250 of bee (192.0.2.2) is closed: its logs, metrics, images and `exec` are unavailable. Open it in the firewalls between ant and bee, and check that path for packet loss.',
+      'TCP port 10250 of bee (192.0.2.2) is closed: its logs, metrics, images and `exec` are unavailable. Open ' +
+        'it in the firewalls between ant and bee, and check that path for packet loss.',
     ])
     deepEqual(
       findings('ant', [], [{ chain: 'inet firewalld filter_INPUT', reason: 'nft failed: not permitted' }], '').map(

@@ -152,7 +152,11 @@ describe('protocol / engine / spreading', () => {
 describe('protocol / engine / spreading / answers to a mirror', () => {
   it('bring its own write, and nothing that it has by gossip', () => {
     const peers = TestCluster.start(['a', 'b', 'c', 'd'], { maxVoters: 3 })
-    peers.until('voters', 20_000, () => peers.voters().length === 3 && peers.up.every(({ state }) => state.peers.size === 4))
+    peers.until(
+      'voters',
+      20_000,
+      () => peers.voters().length === 3 && peers.up.every(({ state }) => state.peers.size === 4),
+    )
     peers.run(3000)
     const writer = peers.up.find(({ id }) => !peers.voters().includes(id))?.id ?? ''
     const write = (from: string, value: string): void => {

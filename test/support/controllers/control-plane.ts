@@ -139,7 +139,8 @@ export class ControlPlane {
     const { authority } = this
     const shared = {
       transport: () => this.api, clock: this.clock, logger: reportingLogger(silentLogger), metrics: noMetrics, random: seededRandom(1),
-      membership: this.membership, takeover: this.takeover, health: this.health, works: this.works, refuses: (address: string) => this.signOfLife.then(() => this.refusing.has(address)), freeze: true,
+      membership: this.membership, takeover: this.takeover, health: this.health, works: this.works,
+      refuses: (address: string) => this.signOfLife.then(() => this.refusing.has(address)), freeze: true,
     }
     const controllers = createControllers({
       ...ordinaryCluster, features: loopFeatures, ...shared, featureLevel: () => this.featureLevel,

@@ -68,8 +68,8 @@ function falseIn(on: FaultyCluster, statements: readonly Statement[]): readonly 
 }
 
 /**
- * Resolves with the seconds from the fault until the reporter named it, or undefined if there is nothing to name. Throws
- * if it blames another node, or does not name this one.
+ * Resolves with the seconds from the fault until the reporter named it, or undefined if there is nothing to name.
+ * Throws if it blames another node, or does not name this one.
  */
 export async function checkTruth(episode: Episode, reporter: Reporter): Promise<number | undefined> {
   const { on, fault, nodes, startMs, daemonPid } = episode

@@ -181,7 +181,17 @@ export class TestCluster {
     await this.stop(name)
     this.recovering.delete(name)
     const directory = this.directory(name)
-    await recoverAlone({ clock, metrics: noMetrics, openState: () => openStore({ clock, logger: this.#logger, metrics: noMetrics }, { directory: directory.state }), authorityKey, isChosen }, directory, this.#starts)
+    await recoverAlone(
+      {
+        clock,
+        metrics: noMetrics,
+        openState: () => openStore({ clock, logger: this.#logger, metrics: noMetrics }, { directory: directory.state }),
+        authorityKey,
+        isChosen,
+      },
+      directory,
+      this.#starts,
+    )
     await meanwhile?.()
     await this.start(name)
   }
