@@ -130,6 +130,8 @@ export interface BackupStatus {
   readonly trial?: TrialRestore
   /** The credentials may not read backups, so there are no trial restores. */
   readonly isWriteOnly?: true
+  /** The bucket has versioning, so pruning frees no space. */
+  readonly keepsDeleted?: true
 }
 
 /** How a daemon stands before and after it belongs to a cluster. */
@@ -427,6 +429,8 @@ export const statePath = '/state'
 export interface RouteAccess {
   /** Its method and path. A final `*` stands for one segment. */
   readonly name: string
+  /** A session of the dashboard may call it too, with the same rights. Only for routes that take no input. */
+  readonly isForDashboard?: true
   /**
    * Who may call it, besides whoever can open the control socket:
    *

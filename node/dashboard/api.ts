@@ -73,7 +73,9 @@ async function refusal(answer: Response): Promise<Refused> {
   const text = await answer.text()
   try {
     const value: unknown = JSON.parse(text)
-    const message: unknown = typeof value === 'object' && value !== null ? Reflect.get(value, 'message') : undefined
+    const fields = typeof value === 'object' && value !== null ? value : {}
+    // The API says why in `message`, and a command's route in `error`.
+    const message: unknown = Reflect.get(fields, 'message') ?? Reflect.get(fields, 'error')
     return new Refused(answer.status, typeof message === 'string' && message !== '' ? message : `the server answered ${answer.status}`)
   } catch {
     // Not every refusal is JSON; its text says as much.

@@ -54,6 +54,17 @@ describe('browser / summary', () => {
     await page.getByRole('row').filter({ hasText: 'photos' }).getByText('Backup fails').waitFor()
   })
 
+  it('has something to do for a failing backup whose cause is in another namespace', async () => {
+    const projects = [{ namespace: 'kube-public', data: [{ name: 'photos', kind: 'volume', state: 'failing' }] }]
+    const json = { projects, advice: [], dismissed: [] }
+    await opened.page.route(`**${protectionPath}`, (route) => route.fulfill({ json }))
+    await open(encodeURIComponent('/?namespace=kube-public'))
+    await region('To do').getByText('Its backup fails').waitFor()
+    await region('Summary')
+      .getByText(/\d open/)
+      .waitFor()
+  })
+
   it('says so if it cannot check the backups', async () => {
     await opened.page.route(`**${protectionPath}`, (route) => route.fulfill({ status: 500, body: 'no' }))
     await open('/')

@@ -7,7 +7,7 @@ import { credentialOf } from '../../identity/credentials.ts'
 import { isAdministrator } from '../../identity/rbac.ts'
 import { mastersGroup } from '../../identity/users.ts'
 import type { Answer, Call } from '../call.ts'
-import { sessionToken } from '../dashboard/session.ts'
+import { isOwnPage, sessionToken } from '../dashboard/session.ts'
 import { decodeSegment } from '../request-info.ts'
 import type { Rest } from '../rest.ts'
 import { forbiddenPath, noSuchResource } from '../status.ts'
@@ -38,6 +38,11 @@ function isFromBrowser({ headers = {} }: Call): boolean {
   return headers.origin !== undefined || headers['sec-fetch-site'] !== undefined || sessionToken(headers) !== undefined
 }
 
+/** Only the dashboard's own pages have the session's signature. With a certificate, it could be another user. */
+function isFromDashboard({ headers = {} }: Call, certificate: ClientCertificate | undefined): boolean {
+  return certificate === undefined && isOwnPage(headers) && sessionToken(headers) !== undefined
+}
+
 /** The certificate itself counts: impersonation, a session and an OpenID provider can all claim the group. */
 function isOwner({ user, headers = {} }: Call, certificate: ClientCertificate | undefined): boolean {
   if (certificate === undefined || headers['impersonate-user'] !== undefined) return false
@@ -65,7 +70,8 @@ export async function answerCommand(
   const path = call.path.slice(controlPrefix.length)
   const route = openRouteOf(routes, call.method, path)
   if (route === undefined) throw forbiddenPath(`${call.method} ${path} is not served through the API: run it on a node`)
-  if (isFromBrowser(call)) throw forbiddenPath('commands are not accepted from browsers or dashboard sessions')
+  if (isFromBrowser(call) && !(route.isForDashboard === true && isFromDashboard(call, certificate)))
+    throw forbiddenPath('commands are not accepted from browsers or dashboard sessions')
 
   const caller = { name: call.user.name, isOwner: isOwner(call, certificate), credential: credentialOf(call.user) }
   await catchUp(rest, route, caller)

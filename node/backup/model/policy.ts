@@ -26,6 +26,18 @@ export interface PolicyView {
   readonly held: readonly HeldBackupView[]
 }
 
+/** A backup in the policy's location. */
+export interface StoredBackup {
+  readonly madeMs: number
+  /** As `shoal restore` takes it. */
+  readonly address: string
+}
+
+/** The sentence about a bucket in which pruning frees nothing. */
+export const versioningText = (to: string): string =>
+  `${to} has versioning, so deleted backups go on taking space. Add a lifecycle rule that removes old versions, ` +
+  'unless it has one; Backblaze B2 calls that "Keep only the last version".'
+
 /** The sentence about a held backup. */
 export const heldText = ({ name, data, until }: HeldBackupView): string =>
   `${name} is kept until ${until}, because it is the last backup with ${data.join(', ')}`

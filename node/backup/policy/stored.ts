@@ -9,7 +9,7 @@ import { agreedLevel } from '../../peer/writes/feature-levels.ts'
 import type { StateReader } from '../../store/types.ts'
 import { badSchedule } from '../errors.ts'
 import { checkPassphrase } from '../file/sealing.ts'
-import type { PolicyView } from '../model/policy.ts'
+import type { PolicyView, StoredBackup } from '../model/policy.ts'
 import { changedPolicy, checkPolicyLevel, type PolicyFields, shownFields } from '../policy.ts'
 import { afterScheduling, checkEveryLevel, dueMs, heldUntil, scheduleIn, scheduleSecret } from '../schedule.ts'
 import { checkSelectionLevel } from '../state/contents.ts'
@@ -18,6 +18,7 @@ import { saveSecret } from '../state/place-secrets.ts'
 import { checkVolumesLevel } from '../state/saving.ts'
 import { backupStatus, fieldsIn, readScheduleRecord, scheduleFields, scheduleRecordWrite } from '../state/scheduled.ts'
 import { selectionIn } from '../volumes/selection.ts'
+import { listBackups } from './listing.ts'
 import { backupRequestKey } from './requests.ts'
 
 /** What is needed of the peer. */
@@ -42,15 +43,25 @@ function timesOf(fields: PolicyFields, { store, clock }: PolicyParts): Pick<Poli
   }
 }
 
-/** The policy in this peer's copy of the state, so it needs no quorum. Undefined if there is none. */
-export function viewPolicy(parts: PolicyParts): PolicyView | undefined {
-  const { store, peer } = parts
+function storedFields({ store, peer }: PolicyParts): PolicyFields | undefined {
   const state = revealing(
     store,
     () => peer.keys.dataKey(),
     () => peer.keys.dataKeys()?.earlier,
   )
-  const fields = scheduleFields(state)
+  return scheduleFields(state)
+}
+
+/** The backups in the policy's location; none without a policy. Throws SHOAL_BACKUP_PLACE_FAILED. */
+export async function storedBackups(parts: PolicyParts): Promise<readonly StoredBackup[]> {
+  const fields = storedFields(parts)
+  return fields === undefined ? [] : listBackups(fields)
+}
+
+/** The policy in this peer's copy of the state, so it needs no quorum. Undefined if there is none. */
+export function viewPolicy(parts: PolicyParts): PolicyView | undefined {
+  const { store, peer } = parts
+  const fields = storedFields(parts)
   if (fields === undefined) return undefined
   return {
     fields: shownFields(fields),

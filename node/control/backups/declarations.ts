@@ -1,5 +1,5 @@
 // Declares the routes of the backup policy. They are part of `controlRoutes`.
-import type { PolicyView } from '../../backup/model/policy.ts'
+import type { PolicyView, StoredBackup } from '../../backup/model/policy.ts'
 import { textsByName } from '../fields.ts'
 import { route, value } from '../route.ts'
 
@@ -8,6 +8,7 @@ export const policyRoutes = {
   backupPolicy: route('GET', '/backup/policy', {
     access: 'administrator',
     scope: 'cluster',
+    isForDashboard: true,
     answer: value<{ readonly policy?: PolicyView | undefined }>(),
   }),
   // A daemon that has the route above keeps the fields that are left out, and removes those that are empty.
@@ -23,5 +24,11 @@ export const policyRoutes = {
     scope: 'cluster',
     destroys: 'the schedule',
   }),
-  backUpNow: route('POST', '/backup/now', { access: 'administrator', scope: 'cluster' }),
+  storedBackups: route('GET', '/backup/list', {
+    access: 'administrator',
+    scope: 'cluster',
+    isForDashboard: true,
+    answer: value<{ readonly backups: readonly StoredBackup[] }>(),
+  }),
+  backUpNow: route('POST', '/backup/now', { access: 'administrator', scope: 'cluster', isForDashboard: true }),
 }

@@ -4,6 +4,7 @@ import type { DataBackup, ProjectBackups, Protection } from '../../base/findings
 import { clusterNow } from '../api.ts'
 import { duration, type Health } from '../health.ts'
 import type { Item } from '../objects.ts'
+import { BackupActions } from './backup-actions.ts'
 import { badge, card, empty, firstLines, link } from './pieces.ts'
 import { type Polled, usePolled } from './polled.ts'
 import { protectionPath } from '../shared.ts'
@@ -57,24 +58,27 @@ export function projectsIn({ view }: Polled<Protection>, namespace: string): rea
   return chosen.sort((a, b) => rank(a) - rank(b))
 }
 
-function backupsCard({ view, trouble, isForbidden }: Polled<Protection>, content?: JSX.Element): JSX.Element {
+function backupsCard(protection: Polled<Protection>, namespace: string, content?: JSX.Element): JSX.Element {
+  const { view, trouble, isForbidden, refresh } = protection
   if (isForbidden) return card('Backups', empty('Only administrators can see backups.'))
   if (trouble !== '') return card('Backups', empty(`Backups cannot be checked: ${trouble}`))
-  return card('Backups', content ?? empty(view === undefined ? 'Reading backups …' : 'There is no data to back up.'))
+  if (view === undefined) return card('Backups', empty('Reading backups …'))
+  const actions = h(BackupActions, { namespace, onSaved: refresh })
+  return card('Backups', content ?? empty('There is no data to back up.'), actions)
 }
 
 /** A card with a line for each project. */
 export function backupsOfAll(protection: Polled<Protection>, namespace: string): JSX.Element {
   const lines = projectsIn(protection, namespace).map(projectLine)
-  return backupsCard(protection, firstLines(lines, shownProjects))
+  return backupsCard(protection, namespace, firstLines(lines, shownProjects))
 }
 
 /** A card with a line for each volume and host folder of one project. */
 export function backupsOfProject(protection: Polled<Protection>, namespace: string): JSX.Element {
   const [project] = projectsIn(protection, namespace)
-  if (project === undefined) return backupsCard(protection)
+  if (project === undefined) return backupsCard(protection, namespace)
   const { data, restoredMs, startedMs } = project
   const lines = data.map((one) => backupLine(one.name, h('b', null, one.name), `Backup: ${ago(one.savedMs)}`, [one]))
   const trials = h('p', { class: 'quiet' }, `Trial restore: ${ago(restoredMs)} · Trial start: ${ago(startedMs)}`)
-  return backupsCard(protection, h('div', null, h('ul', { class: 'lines' }, lines), trials))
+  return backupsCard(protection, namespace, h('div', null, h('ul', { class: 'lines' }, lines), trials))
 }

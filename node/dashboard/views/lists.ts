@@ -18,6 +18,7 @@ import type { Column } from '../parts/table.ts'
 import { namespaceNow } from '../namespace.ts'
 import { amount, bytesText, coresText, keyOf, limitOf, useUsage } from '../usage.ts'
 import { rowActs } from './acts.ts'
+import { isMachineClaim } from '../shared.ts'
 import { useProtection, withBackup } from '../parts/backups.ts'
 import { addressOf, portsOf } from './looks.ts'
 import { copyHealth } from './volumes.ts'
@@ -129,6 +130,9 @@ export function Claims({ filter }: PlaceProps): JSX.Element {
   const volumeOf = ({ metadata }: Claim): VolumeRow | undefined => volumes?.get(`${metadata.namespace}/${metadata.name}`)
   const protection = useProtection()
   const healthOf = (claim: Claim): Health => withBackup(judged(claimHealth(claim), troubleOf(troubles, kinds.claims, claim)), claim.metadata, protection)
+  const isShown = (claim: Claim): boolean =>
+    !isMachineClaim(claim) || troubleOf(troubles, kinds.claims, claim) !== undefined
+  const rows = useMemo(() => claims.items.filter(isShown), [claims.items, troubles])
   const sizeOf = ({ spec, status }: Claim): string => status?.capacity?.storage ?? spec?.resources?.requests?.storage ?? '–'
   const columns = useMemo((): readonly Column<Claim>[] => [
     { title: 'Name', lead: true, cell: (claim) => named(kinds.claims, claim), sort: ({ metadata }) => metadata.name },
@@ -140,7 +144,8 @@ export function Claims({ filter }: PlaceProps): JSX.Element {
     { title: 'Age', wide: true, end: true, cell: ({ metadata }) => age(metadata.creationTimestamp, now), sort: bornMs },
   ], [now, troubles, volumes, protection.view])
   return h(List<Claim>, {
-    filter, place: '/volumes', title: 'Volumes', rows: claims.items, columns, itemOf: itself, layout: 'claims', phonePx: 104, missing: absence(claims, 'volume claims'),
+    filter, place: '/volumes', title: 'Volumes', rows, columns, itemOf: itself, layout: 'claims', phonePx: 104,
+    missing: absence(claims, 'volume claims'),
     toneOf: (claim) => healthOf(claim).tone, words: (claim) => `${healthOf(claim).word} ${claim.spec?.storageClassName ?? ''} ${volumeOf(claim)?.peer ?? ''}`,
   })
 }

@@ -6,13 +6,14 @@ import { useCollection } from '../collection.ts'
 import { judged, troubleOf, useTroubles } from '../explained.ts'
 import { age, eventMs, nodeHealth, podHealth, toneWords, workloadHealth } from '../health.ts'
 import type { Health } from '../health.ts'
-import { kinds, pathOf } from '../objects.ts'
-import type { KubeEvent, Node, Pod, Workload } from '../objects.ts'
+import { kinds, pageOf, pathOf } from '../objects.ts'
+import type { Item, Kind, KubeEvent, Node, Pod, Workload } from '../objects.ts'
 import { absence, badge, card, empty, link, podLink, useNow, where } from '../parts/pieces.ts'
 import { namespaceNow } from '../namespace.ts'
 import { hashOf } from '../place.ts'
 import { Peers } from './peers.ts'
-import { Summary } from './summary.ts'
+import { holdName } from '../shared.ts'
+import { type RedEntry, Summary } from './summary.ts'
 
 const shownTroubles = 8
 
@@ -34,6 +35,10 @@ function bar(parts: readonly (readonly [string, number])[], total: number): JSX.
   })
 }
 
+function ifRed(kind: Kind, { metadata: { namespace = '', name } }: Item, { tone, word }: Health): readonly RedEntry[] {
+  return tone === 'bad' ? [{ name, to: pageOf(kind, namespace, name), word }] : []
+}
+
 export function Overview({ isStale = false }: { readonly isStale?: boolean }): JSX.Element {
   const noTrouble = isStale ? 'None was known when the quorum was lost.' : 'Every Pod is well.'
   const namespace = namespaceNow()
@@ -46,13 +51,24 @@ export function Overview({ isStale = false }: { readonly isStale?: boolean }): J
   const ofWorkloads = useTroubles('workloads', namespace)
   const fares = pods.items.map((pod) => ({ pod, health: judged(podHealth(pod, now), troubleOf(troubles, kinds.pods, pod)) }))
   const troubled = fares.filter(({ health }) => health.tone === 'bad')
-  const warnings = [...events.items].sort((a, b) => eventMs(b) - eventMs(a)).slice(0, shownTroubles)
+  const workloads = deployments.items.map((one) => ({
+    one,
+    health: judged(workloadHealth('Deployment', one), troubleOf(ofWorkloads, kinds.deployments, one)),
+  }))
+  const red = [
+    ...nodes.items.flatMap((node) => ifRed(kinds.nodes, node, nodeHealth(node))),
+    ...workloads.flatMap(({ one, health }) => ifRed(kinds.deployments, one, health)),
+    ...troubled.flatMap(({ pod, health }) => ifRed(kinds.pods, pod, health)),
+  ]
+  // A restore keeps a project's Pods from being created on purpose.
+  const unwanted = events.items.filter(({ message = '' }) => !message.includes(`quota: ${holdName}`))
+  const warnings = unwanted.sort((a, b) => eventMs(b) - eventMs(a)).slice(0, shownTroubles)
   return h('div', { class: 'page' },
     h('h1', null, 'Overview', namespace === '' ? undefined : h('small', null, `of ${namespace}`)),
-    h(Summary, { namespace, isStale }),
+    h(Summary, { namespace, isStale, red }),
     h('div', { class: 'tallies' },
       nodes.refused === undefined ? h(Tally, { title: 'Nodes', to: '/nodes', all: nodes.items.map(nodeHealth) }) : undefined,
-      h(Tally, { title: 'Deployments', to: '/workloads', all: deployments.items.map((one) => judged(workloadHealth('Deployment', one), troubleOf(ofWorkloads, kinds.deployments, one))) }),
+      h(Tally, { title: 'Deployments', to: '/workloads', all: workloads.map(({ health }) => health) }),
       h(Tally, { title: 'Pods', to: '/pods', all: fares.map(({ health }) => health) })),
     h('div', { class: 'two' },
       card('Pods in trouble', absence(pods, 'Pods') ?? (troubled.length === 0 ? empty(noTrouble) : h('ul', { class: 'lines' }, troubled.slice(0, shownTroubles).map(({ pod, health }) =>

@@ -2,11 +2,20 @@
 import { h } from 'preact'
 import type { ComponentChild, JSX } from 'preact'
 import { useState } from 'preact/hooks'
-import { managerLabel, originText, parseRecord, recordName, serviceLabel, shortImage, stoppedKey } from '../shared.ts'
+import {
+  isMachineClaim,
+  managerLabel,
+  originText,
+  parseRecord,
+  recordName,
+  serviceLabel,
+  shortImage,
+  stoppedKey,
+} from '../shared.ts'
 import type { RevisionSummary } from '../../objects/pods/project-record.ts'
 import { send } from '../api.ts'
 import { useCollection } from '../collection.ts'
-import { useExplained } from '../explained.ts'
+import { judged, troubleOf, useExplained, useTroubles } from '../explained.ts'
 import { claimHealth, dateText, progressOf, workloadHealth } from '../health.ts'
 import type { Health } from '../health.ts'
 import { namespaceNow } from '../namespace.ts'
@@ -78,10 +87,15 @@ function serviceLine({ name, kind, workload, health }: Service): JSX.Element {
   return line(metadata.uid, title, shortImage(image), h('span', null, progressOf(kind.kind, workload)), badge(health))
 }
 
-function claimLine(claim: Claim): JSX.Element {
+function claimLine(claim: Claim, trouble: string | undefined): JSX.Element {
   const { uid, name, namespace = '' } = claim.metadata
   const details = [claim.spec?.resources?.requests?.storage, claim.spec?.storageClassName].filter(Boolean).join(' · ')
-  return line(uid, link(pageOf(kinds.claims, namespace, name), name, 'name'), details, badge(claimHealth(claim)))
+  return line(
+    uid,
+    link(pageOf(kinds.claims, namespace, name), name, 'name'),
+    details,
+    badge(judged(claimHealth(claim), trouble)),
+  )
 }
 
 function askRollback(namespace: string, revision: number): void {
@@ -134,6 +148,7 @@ function Project({ name }: ProjectProps): JSX.Element {
   const { services, missing } = useServices(name)
   const protection = useProtection()
   const claims = useCollection<Claim>(pathOf(kinds.claims, name))
+  const claimTroubles = useTroubles('claims', name)
   const sites = useExplained(name, ({ sitesIn }, world) => sitesIn(world.surveying([name])))
   const stored = useCollection<Item & { readonly data?: Record<string, string> }>(
     selectedPath(configMaps, { namespace: name, name: recordName }),
@@ -144,7 +159,9 @@ function Project({ name }: ProjectProps): JSX.Element {
   const noHistory = isUnreadable ? 'The history cannot be read.' : 'The history begins with the next deployment.'
   const origin = record?.source === undefined ? '' : ` from ${originText(record.source.origin)}`
   const hosts = card('Hosts', sites === undefined ? empty('Reading hosts …') : lines(sites.map(siteLine), 'No hosts.'))
-  const volumes = card('Volumes', absence(claims, 'volumes') ?? lines(claims.items.map(claimLine), 'No volumes.'))
+  const ownClaims = claims.items.filter((claim) => !isMachineClaim(claim))
+  const claimLines = ownClaims.map((claim) => claimLine(claim, troubleOf(claimTroubles, kinds.claims, claim)))
+  const volumes = card('Volumes', absence(claims, 'volumes') ?? lines(claimLines, 'No volumes.'))
   return h(
     'div',
     { class: 'page' },

@@ -68,14 +68,27 @@ function adviceLine(advice: Advice, refresh: () => void): JSX.Element {
   )
 }
 
-/** `isStale`: the node has no quorum, so it cannot know that anything is well. */
-export function Summary({
-  namespace,
-  isStale,
-}: {
+/** Something that the page shows in red. */
+export interface RedEntry {
+  readonly name: string
+  /** Its page. */
+  readonly to: string
+  readonly word: string
+}
+
+const redLine = ({ name, to, word }: RedEntry): JSX.Element =>
+  h('li', { key: to + word }, h('span', null, link(to, name), h('small', { class: 'trouble' }, withCode(word))))
+
+interface SummaryProps {
   readonly namespace: string
+  /** The node has no quorum, so it cannot know that anything is well. */
   readonly isStale: boolean
-}): JSX.Element {
+  /** Those of the rest of the page. */
+  readonly red: readonly RedEntry[]
+}
+
+/** The summary. It never says that nothing needs attention while the page has something in red. */
+export function Summary({ namespace, isStale, red }: SummaryProps): JSX.Element {
   const protection = useProtection()
   const found = useExplained(namespace, ({ rootProblems, whyAll, sitesIn }, world) => ({
     problems: rootProblems(whyAll([namespace], world)),
@@ -84,6 +97,15 @@ export function Summary({
   const problems = found?.problems ?? []
   const advice = protection.view?.advice.filter((one) => namespace === '' || one.namespace === namespace) ?? []
   const backups = projectsIn(protection, namespace).map(({ data }) => backupHealth(data))
+  const failingBackups = projectsIn(protection, namespace)
+    .filter(({ data }) => data.some(({ state }) => state === 'failing'))
+    .map(({ namespace: name }) => ({ name, to: `/projects/${name}`, word: 'Its backup fails. `shoal why` says why.' }))
+  const failingSites = (found?.sites ?? [])
+    .filter(({ causes }) => severityOf(causes) === 'broken')
+    .map(({ host }) => ({ name: host, to: '/sites', word: 'It is not served.' }))
+  // Their cause lies outside the namespace, or has not lasted long enough to count as a problem.
+  const unexplained = problems.length > 0 ? [] : [...failingBackups, ...failingSites, ...red]
+  const openCount = problems.length + unexplained.length
   const knowsBackups = protection.view !== undefined && protection.trouble === ''
 
   const tile = (title: JSX.Element | string, health = unknown): JSX.Element =>
@@ -91,10 +113,10 @@ export function Summary({
   const tiles = [
     tile(link('/sites', 'Sites'), found && sitesHealth(found.sites)),
     tile('Backups', knowsBackups ? dataHealth(backups) : unknown),
-    tile('To do', found && toDoHealth(problems.length, advice.length)),
+    tile('To do', found && toDoHealth(openCount, advice.length)),
   ]
-  const listed = problems.slice(0, maxProblems).map(problemLine)
-  const unlisted = problems.length - listed.length
+  const listed = [...problems.slice(0, maxProblems).map(problemLine), ...unexplained.slice(0, maxProblems).map(redLine)]
+  const unlisted = openCount - listed.length
   if (unlisted > 0) listed.push(h('li', null, h('span', null, withCode(`\`shoal why\` lists ${unlisted} more.`))))
   const lines = [...listed, ...advice.map((one) => adviceLine(one, protection.refresh))]
   const nothing = isStale ? 'Nothing was known when the quorum was lost.' : 'Nothing needs your attention.'

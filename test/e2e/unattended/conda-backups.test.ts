@@ -6,6 +6,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { buffer } from 'node:stream/consumers'
 import { openPlace } from '../../../node/backup/places/place.ts'
+import { runCli } from '../../../node/cli/program.ts'
+import { NodeBench } from '../../integration/guards/benches/node.ts'
+import { withSchedule } from '../../integration/guards/benches/schedule.ts'
 import { inKeeper, printed, shoalWith, startKeeper } from '../../support/buckets/keepers.ts'
 import { BucketProxy, refusal } from '../../support/buckets/proxy.ts'
 import { Seaweed } from '../../support/buckets/seaweed.ts'
@@ -141,6 +144,30 @@ describe('e2e / backups in SeaweedFS', function () {
       ok((await seaweed.ask('PUT', '/versioned?lifecycle', { body })).ok)
       const found = await Promise.all(['home', 'other', 'off', 'up'].map((prefix) => keeps(`s3://versioned/${prefix}`)))
       deepEqual(found, [false, true, true, true])
+    })
+
+    it('is said once for a location, by the command and by an event', async () => {
+      await makeVersioned('told')
+      const node = new NodeBench()
+      await node.start()
+      try {
+        const context = { ...node.users.command.context, environment: seaweed.environment }
+        const reasons: string[] = []
+        async function warns(...args: readonly string[]): Promise<boolean> {
+          const said: string[] = []
+          const line = [...args, '--data-dir', node.users.command.directory]
+          const run = () => runCli(line, { ...context, err: (text) => void said.push(text) })
+          equal(await withSchedule(node, run, reasons), 0, said.join('\n'))
+          return /has versioning.*lifecycle rule/.test(said.join())
+        }
+        equal(await warns('backup', 's3://backups/plain', '--every', '1d'), false)
+        equal(await warns('backup', 's3://told/home', '--every', '1d'), true)
+        deepEqual([await warns('backup', '--now'), await warns('backups', 'policy', '--keep', '2')], [false, false])
+        match(await node.users.shoal('backups policy'), /Versioning: +on/)
+        deepEqual(reasons, ['BucketKeepsDeletedFiles'])
+      } finally {
+        await node.stop()
+      }
     })
 
     it("is noticed at the first deletion if the keys may not read the bucket's settings", async () => {

@@ -93,6 +93,6 @@ describe('e2e / a server that is replaced', function () {
     const [, command = ''] = /shoal (volume delete .*)/.exec(stdout + stderr) ?? []
     match(await shoal(...command.split(' '), '--yes'), /shop\/data is deleted/)
     match(await shoal('volume', 'list'), /There are no volumes/)
-    await eventually('the kept data', async () => (await shoal('volume', 'deleted')).includes('shop/data'), 60_000)
+    await eventually('the volume to go', async () => (await cluster.kubectl.ok(['get', 'pv'])) === '', 60_000)
   })
 })

@@ -140,6 +140,25 @@ describe('apiserver / commands / gate', function () {
     deepEqual(await reachedBy({ anonymous: true, headers: bearing(token) }), forAdministrators)
   })
 
+  it("serves the dashboard's own page only the routes of its backup card, and only an administrator's", async () => {
+    async function page(user: typeof administrator): Promise<{ readonly [name: string]: string }> {
+      const token = (await bench.api.server.tokens.issueSession(user, 600))?.token ?? ''
+      const dot = token.lastIndexOf('.')
+      const cookie = `__Host-shoal-${bench.api.server.port}=${token.slice(0, dot)}`
+      return { ...bearing(token.slice(dot + 1)), cookie, 'sec-fetch-site': 'same-origin' }
+    }
+    const headers = await page(administrator)
+    deepEqual(await reachedBy({ anonymous: true, headers }), [
+      'GET /backup/list',
+      'GET /backup/policy',
+      'POST /backup/now',
+    ])
+    deepEqual(await reachedBy({ anonymous: true, headers: { ...headers, origin: 'https://other.example' } }), [])
+    deepEqual(await reachedBy({ anonymous: true, headers: await page({ name: 'stranger', groups: [] }) }), [])
+    // With the admin certificate, which a browser sends for any page.
+    for (const sent of [headers, { 'sec-fetch-site': 'same-origin' }]) deepEqual(await reachedBy({ headers: sent }), [])
+  })
+
   it('does not take another spelling of a path for a route', async () => {
     for (const path of ['status/../kubeconfig', '/kubeconfig', 'kubeconfig/', '%6bubeconfig'])
       equal((await bench.api.http('GET', `/shoal/control/${path}`)).status, 403, path)
