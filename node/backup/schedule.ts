@@ -64,6 +64,8 @@ export interface ScheduleRecord {
   readonly unthinned?: string | undefined
   /** Whether the credentials may read it. Shoal 0.1 did not record that. */
   readonly isReadable?: boolean | undefined
+  /** The bucket has versioning, and no lifecycle rule for old versions was found. */
+  readonly keepsDeleted?: true | undefined
   readonly trial?: TrialRestore | undefined
   /** The newest attempt, if it failed. */
   readonly failedMs?: number | undefined
@@ -198,10 +200,10 @@ export const hasAttempt = (record: ScheduleRecord | undefined): boolean =>
  * keeps the dates of held backups.
  */
 export function afterScheduling(to: string, before: ScheduleRecord | undefined): ScheduleRecord | undefined {
-  if (before?.to !== to || (before.trial ?? before.held) === undefined) return undefined
+  if (before?.to !== to || (before.trial ?? before.held ?? before.keepsDeleted) === undefined) return undefined
   const trial = before.trial === undefined ? undefined : { ...before.trial, isRequested: true }
   // With the interval, a command that asks an older daemon would take this for the result of the first backup.
-  return { to, every: '', trial, held: before.held }
+  return { to, every: '', trial, held: before.held, ...(before.keepsDeleted ? { keepsDeleted: true } : {}) }
 }
 
 /** The record while an attempt runs, which names the step that has stalled, if any. */

@@ -77,6 +77,7 @@ export function backupRoutes(parts: Parts): ControlRoutes {
       return connectFolder(query.address, stream)
     },
     backupPolicy: async () => ({ policy: (await policy()).viewPolicy(parts) }),
+    storedBackups: async () => ({ backups: await (await policy()).storedBackups(parts) }),
     scheduleBackups: async ({ body }) => {
       checkNoRehearsal(parts)
       await (await policy()).changePolicy(parts, body.fields)

@@ -5,7 +5,7 @@ import type { Write } from '../../protocol/message/transaction.ts'
 import { scheduleChanged } from '../backup/errors.ts'
 import { imageLacksOf } from '../backup/file/images.ts'
 import type { SurveyParts } from '../backup/state/contents.ts'
-import { heldText } from '../backup/model/policy.ts'
+import { heldText, versioningText } from '../backup/model/policy.ts'
 import { scheduledTimeoutMs, trialNamespace } from '../backup/model/report.ts'
 import type { StartingParts } from '../backup/projects/starting.ts'
 import { hasStagedVolumes } from '../backup/state/transient.ts'
@@ -178,7 +178,8 @@ class ScheduledBackup implements Controller {
       )
       const heldBefore = (record?.to === of.to ? record.held : undefined) ?? []
       const pruned = await this.#prune(schedule, place, saved, heldBefore, watching)
-      const finished = { ...this.#finish(schedule, place, saved), ...pruned }
+      const keepsDeleted = await this.#noticeVersioning(place, record?.to === of.to && record.keepsDeleted === true)
+      const finished = { ...this.#finish(schedule, place, saved), ...pruned, keepsDeleted }
       const isReadable = place.warning === undefined
       // A trial may have ended meanwhile.
       const trial = isReadable && record?.to === of.to ? readScheduleRecord(store)?.trial : undefined
@@ -255,6 +256,17 @@ class ScheduledBackup implements Controller {
       this.#warn('BackupsNotThinned', messageOf(error))
       return { held: heldBefore, unthinned: messageOf(error) }
     }
+  }
+
+  /** Warns the first time. It comes after the pruning, whose answers tell of versioning too. */
+  async #noticeVersioning(place: Place, wasNoticed: boolean): Promise<true | undefined> {
+    const keepsDeleted = await place.keepsDeleted?.().catch((error: unknown) => {
+      this.#parts.logger.debug("the bucket's settings could not be read", { error })
+      return wasNoticed
+    })
+    if (keepsDeleted !== true) return undefined
+    if (!wasNoticed) this.#warn('BucketKeepsDeletedFiles', versioningText(place.address))
+    return true
   }
 
   /** Tells of what is amiss. */

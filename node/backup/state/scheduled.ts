@@ -83,6 +83,7 @@ export function readScheduleRecord(store: Pick<StateReader, 'get'>): ScheduleRec
     ...text('stalled'),
     ...number('stalledMs'),
     ...(held.length === 0 ? {} : { held }),
+    ...(record['keepsDeleted'] === true ? { keepsDeleted: true } : {}),
     isReadable: typeof record['isReadable'] === 'boolean' ? record['isReadable'] : undefined,
     trial: trialIn(objectIn(record, 'trial')),
   }
@@ -117,6 +118,7 @@ export function backupStatus(store: Pick<StateReader, 'get'>): BackupStatus | un
     ...(record.uncovered === undefined ? {} : { uncovered: record.uncovered }),
     ...(unthinned === undefined ? {} : { unthinned }),
     ...(trial === undefined ? {} : { trial }),
+    ...(record.keepsDeleted === true ? { keepsDeleted: true } : {}),
     ...(isReadable === false ? { isWriteOnly: true } : {}),
     ...(failedMs === undefined ? {} : { failed: timestamp(failedMs), reason: reason ?? '' }),
   }

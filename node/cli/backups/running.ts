@@ -1,7 +1,7 @@
 // Waits for a backup that the cluster makes by its policy: the first after a change, or one on request.
 import { backupUnfinished, noPolicy, policyTooEarly } from '../../backup/errors.ts'
 import { stalledAfterMs } from '../../backup/limits.ts'
-import { heldText, type PolicyView } from '../../backup/model/policy.ts'
+import { heldText, type PolicyView, versioningText } from '../../backup/model/policy.ts'
 import type { PolicyFields } from '../../backup/policy.ts'
 import type { BackupStatus } from '../../base/control.ts'
 import { controlRoutes } from '../../control/routes.ts'
@@ -38,8 +38,19 @@ function reportSaved(context: CliContext, { name, sizeBytes = 0, volumes, uncove
   if (unthinned !== undefined) context.err(`Older backups stay: ${unthinned}`)
 }
 
+/** Only for the backup that has noticed it. */
+function warnOfVersioning(context: CliContext, { to, keepsDeleted }: BackupStatus, before?: BackupStatus): void {
+  const wasKnown = before?.to === to && before.keepsDeleted === true
+  if (keepsDeleted === true && !wasKnown) context.err(`warning: ${versioningText(to)}`)
+}
+
 /** Waits for the first backup with these settings, and throws unless it is complete. It works with older daemons. */
-export async function awaitFirstBackup(context: CliContext, flags: TargetFlags, fields: PolicyFields): Promise<void> {
+export async function awaitFirstBackup(
+  context: CliContext,
+  flags: TargetFlags,
+  fields: PolicyFields,
+  before?: BackupStatus,
+): Promise<void> {
   const first = await poll(
     async () => {
       const { backup } = await askDaemon(context, flags, controlRoutes.status.request())
@@ -62,6 +73,7 @@ export async function awaitFirstBackup(context: CliContext, flags: TargetFlags, 
       message: 'the first backup has no volumes: a node runs an older Shoal. Run `shoal upgrade`',
     })
   reportSaved(context, first)
+  warnOfVersioning(context, first, before)
 }
 
 /** Waits until the request is answered. A step that has stalled, or a lost quorum, ends the wait if it lasts. */
@@ -96,6 +108,7 @@ export async function backUpNow(context: CliContext, flags: TargetFlags, needsDa
   if (status === undefined) throw backupUnfinished.make({ what: 'the backup is not finished, and goes on' })
   if (status.failed !== undefined) throw backupUnfinished.make({ what: `the backup failed: ${status.reason}` })
   reportSaved(context, status)
+  warnOfVersioning(context, status, policy.status)
   for (const one of held) context.err(heldText(one))
 }
 

@@ -50,6 +50,7 @@ export function policyLines(policy: PolicyView): readonly string[] {
     ['Passphrase:', isSealed ? 'stored' : 'none, so only this cluster can decrypt the Secrets'],
     ['Retention:', retentionText(fields)],
     ['Time zone:', fields['at'] === undefined ? fields['time-zone'] : undefined],
+    ['Versioning:', status?.keepsDeleted === true ? 'on, so the bucket keeps deleted backups' : undefined],
     ['Removed data:', `its last backup is kept for another ${keepRemovedText(fields)}`],
     ['Trial start:', fields[trialStartField]],
     ['Last backup:', lastText(policy)],

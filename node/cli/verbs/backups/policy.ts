@@ -183,7 +183,7 @@ export async function setPolicy(context: CliContext, flags: PolicyFlags, target?
   plainChange(flags, undefined)
   if (target !== undefined) checkOnPeers(context, flags, target)
   const known = await policyIfKnown(context, flags)
-  const { fields: stored, isSealed = false, held = [] } = (known === 'older' ? undefined : known) ?? {}
+  const { fields: stored, isSealed = false, held = [], status } = (known === 'older' ? undefined : known) ?? {}
   const plain = plainChange(flags, stored)
   if (known === 'older') await checkOlderDaemon(context, flags, plain)
   const withVolumes = flags.volumes ?? stored?.['volumes'] === 'true'
@@ -221,7 +221,7 @@ export async function setPolicy(context: CliContext, flags: PolicyFlags, target?
       'These credentials are temporary, and backups will fail when they expire. ' +
         'Set the schedule again with permanent ones.',
     )
-  await awaitFirstBackup(context, flags, after)
+  await awaitFirstBackup(context, flags, after, status)
   if (!('passphrase' in sealing) && (!isSealed || flags.seal === false))
     context.out('Only this cluster can decrypt its Secrets. To survive the loss of all nodes, add --seal')
   return 0
