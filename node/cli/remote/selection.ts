@@ -146,12 +146,13 @@ export async function selectCluster(
     (flags.home !== undefined && !usesApi)
   if (isNamed) return flags
   const choice = await findChoice(context, !usesApi, directory)
-  // A daemon that this user cannot use is no rival to a kubeconfig that the verb has always used.
-  if (choice === undefined || (usesApi && choice.local.ca === undefined)) return flags
+  if (choice === undefined) return flags
   const { local, remote } = choice
   const former = usesApi ? remote : local
   const ruled = flags.home !== undefined && local.flag[0] !== 'dataDir' ? local : choice.first
   const using = ({ flag: [key, value] }: Candidate): SelectingFlags => ({ ...flags, [key]: value })
+  // A daemon that this user cannot use is no rival to a kubeconfig that the verb has always used.
+  if (usesApi && local.ca === undefined) return using(remote)
 
   const isPerson = isTyped(context, flags)
   const selected = isPerson ? ruled : former

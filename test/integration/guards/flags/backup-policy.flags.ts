@@ -16,7 +16,6 @@ export const flagTable: FlagTable = {
       ...settings.map((flag) => `backup ${flag}`),
       ...ofPolicy.map((flag) => `backups policy ${flag}`),
     ],
-    'fails if it holds the deployment back, as deploy-backup.test.ts shows': ['deploy --backup'],
     'adds a backup': ['backup --now'],
     'confirms a folder, as for `shoal backup`': ['backups policy --on-peers'],
     'changes only how the result is printed': ['backups policy --json'],

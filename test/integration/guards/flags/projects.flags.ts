@@ -77,6 +77,18 @@ export const flagTable: FlagTable = {
       },
     },
     {
+      command: 'deploy',
+      args: '--yes',
+      unless: ['--backup'],
+      refusal: /SHOAL_NO_BACKUP_POLICY/,
+      effect: 'starts a container although no backup can be made',
+      arrange: (bench) => {
+        bench.project.api.routes = { 'GET /state': async () => ({}), 'GET /backup/policy': async () => ({}) }
+        compose(bench, { web: { image: 'one' } })
+        return starts(bench, 'web:one')
+      },
+    },
+    {
       command: 'rollback',
       args: '1',
       unless: ['--no-jobs'],

@@ -179,7 +179,7 @@ describe('cli / remote / selection', () => {
   it('a daemon that the user cannot use does not disturb the kubeconfig, and keeps its scripts', async () => {
     write(join(daemon(), 'lock'), '')
     usualKubeconfig(far)
-    deepEqual([await select('deploy'), said], [{}, []])
+    deepEqual([await select('deploy'), said], [{ context: 'test' }, []])
     deepEqual([await select('status', 'not asked'), said], [{ context: 'test' }, []])
     deepEqual(await select('status'), { dataDir: daemon() })
   })
