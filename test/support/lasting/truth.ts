@@ -81,7 +81,8 @@ export async function checkTruth(episode: Episode, reporter: Reporter): Promise<
     const isNamed = (node: string) => statements?.some((one) => one.nodes.includes(node) && fault.cause.test(one.cause))
     if (nodes.every(isNamed)) return (performance.now() - startMs) / 1000
     const isOver = fault.endsWithDaemon === true && (await on.daemonPid(nodes[0])) !== daemonPid
-    if (statements?.length === 0 && isOver) return undefined
+    // In the chaos test, another node may have a fault that stays.
+    if (isOver && statements?.every((one) => !one.nodes.includes(nodes[0])) === true) return undefined
     if (performance.now() > untilMs)
       throw new Error(`${reporter} does not name ${nodes.join()} and ${fault.cause}: ${said}`)
     await sleep(reporter === 'notification' ? pauseMs / 10 : pauseMs)
