@@ -1,7 +1,7 @@
 // Creates, observes and removes the Job of `shoal run`.
 import { delay } from '../../base/clock.ts'
 import { createClient } from '../../client/client.ts'
-import { ifNotFound } from '../../client/errors.ts'
+import { ApiError, ifNotFound } from '../../client/errors.ts'
 import { jobs, pods, secrets } from '../../client/resource-types.ts'
 import { keyOf } from '../../deploy/convert/contents.ts'
 import { serviceNotRunning } from '../../deploy/operating/errors.ts'
@@ -13,9 +13,14 @@ import type { ContainerStateTerminated, Pod } from '../../objects/generated/core
 import { isPodTerminal } from '../../objects/pods/lifecycle.ts'
 import { controllerReference } from '../../objects/pods/owners.ts'
 import { whyLines } from '../why/lines.ts'
+import { fullVolumeLines } from './full-volumes.ts'
 import type { ProjectConnection } from './project.ts'
 
 const lookEveryMs = 200
+
+async function tellOfFullVolumes({ client, namespace, say }: ProjectConnection, job: Job): Promise<void> {
+  for (const line of await fullVolumeLines(client, namespace, job.spec?.template.spec)) say(line)
+}
 
 /** A Job that exists. Its waits throw the reason of the signal. */
 export class OneOffRun {
@@ -41,7 +46,14 @@ export class OneOffRun {
     // A creation that is repeated could run the command twice.
     const client = createClient(project.transport)
     const suspend = variables.size > 0
-    const job = await client.resource(jobs).create({ ...wanted, spec: wanted.spec && { ...wanted.spec, suspend } })
+    const job = await client
+      .resource(jobs)
+      .create({ ...wanted, spec: wanted.spec && { ...wanted.spec, suspend } })
+      .catch(async (error: unknown) => {
+        // A cluster whose only disk is full stores nothing new.
+        if (error instanceof ApiError) await tellOfFullVolumes(project, wanted)
+        throw error
+      })
     const run = new OneOffRun(project, job, signal)
     if (!suspend) return run
     const metadata = { ...wanted.metadata, ownerReferences: [controllerReference('batch/v1', 'Job', job.metadata)] }
@@ -84,6 +96,7 @@ export class OneOffRun {
       )
         break
     }
+    await tellOfFullVolumes(this.#project, this.#job)
     const lines = await whyLines(client, { kind: 'Job', namespace, name })
     throw serviceNotRunning.make({ service: name, reason: ['does not start', ...lines].join('\n') })
   }

@@ -50,7 +50,8 @@ describe('e2e / unattended / maintain a database', function () {
     deepEqual(missingLines(block, output), [])
     return output
   }
-  const query = async (sql: string): Promise<string> => (await type(`shoal exec web psql -Atq -c "${sql}"`)).trim()
+  const query = async (sql: string): Promise<string> =>
+    (await type(`shoal exec web psql -Atq -c "${sql}"`)).replace(/^Cluster: .*/, '').trim()
   const state = (): Promise<string> =>
     query("select current_setting('server_version_num')::int / 10000, string_agg(item, ',') from orders")
 

@@ -61,9 +61,11 @@ const mysqlFlags = (folder: string): readonly string[] => [
 
 function mysql(version: string): Programs {
   const server = join(serverPrograms(`${version === '5.7' ? 'mysql' : 'mysql-server'}=${version}`), 'mysqld')
+  // This build of 5.7 lacks the texts of most messages.
+  const ready = version === '5.7' ? 'End of list of non-natively partitioned tables' : 'ready for connections'
   return {
     initialize: (folder) => runToEnd([server, ...mysqlFlags(folder), '--initialize-insecure']),
-    failure: (folder) => failureOf([server, ...mysqlFlags(folder)], 'ready for connections'),
+    failure: (folder) => failureOf([server, ...mysqlFlags(folder)], ready),
   }
 }
 
