@@ -2,7 +2,7 @@
 // cannot open the data, a password that has no effect, files outside the volume that was meant for them. Pure.
 import { posix } from 'node:path'
 import { literal } from '../convert/environment.ts'
-import { folderOf, type LiveMount, mountsOf } from '../convert/live.ts'
+import { folderOf, type LiveMount, mountsOf, pinnedMachine } from '../convert/live.ts'
 import { importsIn, onImportedVolumes } from '../convert/storage/imports.ts'
 import { holdsData } from '../convert/storage/machine-paths.ts'
 import type { ProjectObject } from '../convert/types.ts'
@@ -59,6 +59,12 @@ function isRunning({ object }: DatabaseServer): boolean {
   return observedGeneration === object.metadata.generation && updatedReplicas === replicas && readyReplicas > 0
 }
 
+/** The same path on another node is another folder. */
+function isOnOtherNode(before: DatabaseServer, after: DatabaseServer): boolean {
+  const [from, to] = [before, after].map(({ mount }) => mount?.volume.hostPath && pinnedMachine(mount.pod))
+  return from !== undefined && to !== undefined && from !== to
+}
+
 /**
  * Whether the owner expects the new server to have the data of the old one. It may look elsewhere without their doing:
  * since release 18, PostgreSQL's image has another folder for each version, and declares another volume.
@@ -84,6 +90,8 @@ function hasUpgradeJob({ mount }: DatabaseServer, { wanted, live }: Change): boo
 }
 
 function versionFinding(before: DatabaseServer, after: DatabaseServer, change: Change): DatabaseFinding | undefined {
+  // An unchanged tag is no new version, even if it names another than its image has.
+  if (!after.isVersionRead && before.image.split('@')[0] === after.image) return undefined
   const { outcome, advice } = compatibilityOf(before, after)
   if (outcome === 'opens' || !inheritsData(before, after, change)) return undefined
   const [service, from, to] = [after.service, releaseText(before), releaseText(after)]
@@ -213,6 +221,7 @@ export function databaseFindings(
     const before =
       running.find(({ service }) => service === after.service) ??
       running.find((each) => mountOf(after.object, placeOf(each.mount)) !== undefined)
+    if (before !== undefined && isOnOtherNode(before, after)) return mountFinding(undefined, after, change) ?? []
     const version = before && versionFinding(before, after, change)
     if (version?.harm === 'certain') return [version]
     const password = before && passwordFinding(before, after, change)

@@ -93,6 +93,7 @@ describe('deploy / databases / findings', () => {
       image: official('postgres', `PG_MAJOR=${major}`, `PGDATA=${targets.postgres}`),
     })
     equal(harmOf(postgres('postgres', 16), postgres('postgres', 17)), 'certain')
+    equal(said(postgres('postgres:17', 15), on('postgres:17')), '')
     equal(harmOf(postgres('postgis/postgis:16-3.4', 16), postgres('postgis/postgis:17-3.4', 17)), 'certain')
     const upgrading = postgres('postgres-that-upgrades', 17)
     const ownEntrypoint = { ...upgrading.image, Entrypoint: ['/usr/local/bin/docker-entrypoint.sh'] }
@@ -140,6 +141,12 @@ describe('deploy / databases / findings', () => {
     equal(harmOf(on('postgres:16'), { db: { image: 'proxy' }, others: { pg: on('postgres:17').db } }), 'certain')
     const bound = { volumes: [`/srv/db:${targets.postgres}`] }
     equal(harmOf(on('postgres:16', bound), on('postgres:17', bound)), 'certain')
+    const at = (node: string): object => ({
+      ...bound,
+      deploy: { placement: { constraints: [`node.hostname==${node}`] } },
+    })
+    equal(harmOf(on('postgres:16', at('a')), on('postgres:17', at('a'))), 'certain')
+    equal(said(on('postgres:16', at('a')), on('postgres:17', at('b'))), '')
   })
 
   it('names a changed password that existing data ignore, and never its value', () => {
