@@ -66,6 +66,8 @@ export const boundaries: readonly { readonly rule: string; readonly from: RegExp
 /** All that may be imported from node/daemon, which only puts parts together. A feature belongs in a room of its own. */
 export const daemonFiles: readonly string[] = [
   'api-features.ts',
+  'api-guards.ts',
+  'guards.ts',
   'guest.ts',
   'limits.ts',
   'machine.ts',

@@ -2,17 +2,10 @@
 // so only quick tests belong here: none that start a cluster, restic or kubectl.
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { moreAreas } from './more-areas.ts'
 import { instrument, type Mutant } from './operators.ts'
-import { type Machine, root } from './sandbox.ts'
-
-/** Files are named by glob patterns. */
-export interface Area {
-  readonly name: string
-  /** Names of functions may follow a file, if only those are guards. `[NAME]:TEXT` selects code with that text. */
-  readonly sources: readonly string[]
-  readonly tests: readonly string[]
-  readonly machine?: Machine
-}
+import { root } from './sandbox.ts'
+import type { Area } from './types.ts'
 
 /** The code that deletes, replaces or vouches for users' data, or lets somebody in. */
 export const areas: readonly Area[] = [
@@ -275,6 +268,7 @@ export const areas: readonly Area[] = [
     sources: ['node/copies/restic/restic.ts init save folderName restore forget prune check run isOfThisMachine'],
     tests: ['test/node/copies/restic/restic.test.ts'],
   },
+  ...moreAreas,
 ]
 
 /** What CI mutates: some whole files of those areas. */

@@ -1,8 +1,8 @@
 // Tries mutants against test files: measures what each test covers, and then gets a verdict on each mutant.
 import { digestOf, type Entry, record } from './history.ts'
 import type { Mutant } from './operators.ts'
-import { type Machine, Sandbox } from './sandbox.ts'
-import type { TestName } from './types.ts'
+import { Sandbox } from './sandbox.ts'
+import type { Machine, TestName } from './types.ts'
 import { controlTimeoutMs, type Coverage, judge, type Verdict } from './verdict.ts'
 
 /** Whether no test notices the mutant. */

@@ -2,9 +2,10 @@
 // mutant survives that is not accepted. docs/development.md describes the method.
 import { Argument, Command } from 'commander'
 import { acceptedIn, accepts } from './accepted.ts'
-import { type Area, areas, filesOf, mutantsOf, sample } from './areas.ts'
+import { areas, filesOf, mutantsOf, sample } from './areas.ts'
 import { isAlive, runCampaign } from './campaign.ts'
 import { readHistory } from './history.ts'
+import type { Area } from './types.ts'
 import type { Verdict } from './verdict.ts'
 
 const command = new Command('npm run test:mutants --')

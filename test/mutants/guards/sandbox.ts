@@ -3,7 +3,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { existsSync, mkdirSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Result, Trial, TrialRunner } from './types.ts'
+import type { Machine, Result, Trial, TrialRunner } from './types.ts'
 
 /** The project's folder. */
 export const root = join(import.meta.dirname, '../../..')
@@ -26,9 +26,6 @@ const machines = {
     ...(process.getuid?.() === 0 ? [] : ['--unshare-user', '--uid', '0']),
   ],
 }
-
-/** `empty` is for tests that install and remove system files. */
-export type Machine = keyof typeof machines
 
 const isolation = [
   ...['--dev', '/dev', '--proc', '/proc', '--remount-ro', '/proc'],

@@ -1,5 +1,17 @@
 // What the mutation tester and its worker process tell each other.
 
+/** What the worker sees of this machine. `empty` is for tests that install and remove system files. */
+export type Machine = 'readOnly' | 'empty'
+
+/** Files are named by glob patterns. */
+export interface Area {
+  readonly name: string
+  /** Names of functions may follow a file, if only those are guards. `[NAME]:TEXT` selects code with that text. */
+  readonly sources: readonly string[]
+  readonly tests: readonly string[]
+  readonly machine?: Machine
+}
+
 /** One test by its full title, or all tests of a file. */
 export interface TestName {
   readonly file: string

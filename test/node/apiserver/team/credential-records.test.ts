@@ -1,7 +1,12 @@
 // No concurrent write and no tidying loses a revocation, or the way from a credential to what was issued through it.
-import { deepEqual, equal, rejects } from 'node:assert/strict'
+import { deepEqual, equal, ok, rejects } from 'node:assert/strict'
 import { Storage } from '../../../../node/apiserver/storage.ts'
-import { CredentialRecords, revocationOf } from '../../../../node/apiserver/team/credential-records.ts'
+import {
+  CredentialRecords,
+  revocationOf,
+  usesWhileRevoked,
+} from '../../../../node/apiserver/team/credential-records.ts'
+import { personOf } from '../../../../node/apiserver/team/kubeconfigs.ts'
 import { dashboardUser } from '../../../../node/identity/users.ts'
 import { SingleAgreed } from '../../../support/api/single-agreed.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
@@ -44,6 +49,25 @@ describe('apiserver / team / credential records', () => {
     deepEqual(refused(), [dashboardUser])
     await records.revoke('lost', true)
     deepEqual(refused(), [dashboardUser, 'robot'])
+  })
+
+  it('ends a revoked credential itself, and remembers its use by a peer that did not know', async () => {
+    const person = personOf({ id: 'lost', user: 'ann', groups: [], by: '', madeMs: 0, expiresMs: 2000, digest: '' })
+    equal(revocationOf(agreed.store, person), undefined)
+    await records.revoke('lost', false)
+    ok(revocationOf(agreed.store, person))
+    await records.noteUseWhileRevoked({ id: 'lost', user: 'ann', usedMs: 5 })
+    deepEqual(usesWhileRevoked(agreed.store), [{ id: 'lost', user: 'ann', usedMs: 5 }])
+  })
+
+  it('records no issuer where there is none, and keeps the use that it is recording', async () => {
+    await records.noteIssued('first', 2000, undefined)
+    await records.noteUse(use)
+    clock.advance(366 * 86_400_000)
+    await records.noteUse(use)
+    deepEqual([records.all('issuer'), records.all('use')], [[], [use]])
+    await records.noteIssued('second', Number.MAX_SAFE_INTEGER, undefined)
+    deepEqual(records.all('issuer'), [])
   })
 
   it('forgets credentials a year after their end, but no revocation and no issuer of others', async () => {

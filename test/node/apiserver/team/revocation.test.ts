@@ -115,8 +115,11 @@ describe('apiserver / team / revocation', () => {
     await issue('certificate', 'plain')
     await issue('personal', 'person')
     deepEqual(
-      listCredentials(deps).certificates.map((one) => one['kind']),
-      ['certificate', 'admin'],
+      listCredentials(deps).certificates.map((one) => [one['kind'], one['lastUsed']]),
+      [
+        ['certificate', undefined],
+        ['admin', '1970-01-01T00:00:00Z'],
+      ],
     )
     clock.advance(expiresMs - clock.wallMs())
     equal(valid().length, 0)

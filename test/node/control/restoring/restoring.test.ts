@@ -205,6 +205,7 @@ describe('control / restoring', () => {
     equal(await found({ nfs }), 'data')
     equal(await found({ persistentVolumeClaim: { claimName: 'share' } }), 'data')
     equal(await found({ csi: { driver: 'disks' } }, true), 'data')
+    equal(await found({ iscsi: { targetPortal: 'san', iqn: 'disk', lun: 0 } }, true), 'data')
     equal(await found({ nfs }, true), undefined)
     equal(await found({ hostPath: { path: '/proc/not/there' } }), undefined)
   })

@@ -4,9 +4,9 @@ import { templateOf } from '../../../../node/deploy/convert/live.ts'
 import { aloneLabel } from '../../../../node/deploy/convert/placement.ts'
 import type { WorkloadObject } from '../../../../node/deploy/convert/types.ts'
 import { oneOffJob, type VolumeAccess } from '../../../../node/deploy/operating/one-off-job.ts'
-import { needsExclusiveAccess, volumeAccessOf } from '../../../../node/deploy/operating/writers.ts'
+import { isOnlyWriter, needsExclusiveAccess, volumeAccessOf } from '../../../../node/deploy/operating/writers.ts'
 import type { Pod } from '../../../../node/objects/generated/core-v1.ts'
-import { stoppedKey } from '../../../../node/objects/pods/projects.ts'
+import { serviceLabel, stoppedKey } from '../../../../node/objects/pods/projects.ts'
 import { required } from '../../../../protocol/base/assert.ts'
 import { converted } from '../../../support/projects/folders.ts'
 
@@ -30,6 +30,9 @@ describe('deploy / operating / writers', () => {
     const reader = { environment: { TZ: 'UTC' }, volumes: ['data:/data', '/srv/db:/var/lib/mysql:ro'] }
     equal(needsExclusiveAccess(workloadOf(reader), ['sh']), false)
     equal(needsExclusiveAccess(workloadOf({ volumes: [] }), []), false)
+    const labels = { [aloneLabel]: 'true' }
+    const spec = { selector: {}, template: { metadata: { labels }, spec: { containers: [] } } }
+    equal(isOnlyWriter({ apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name: 'app' }, spec }), false)
   })
 
   it('knows each database server by its program, in any image', () => {
@@ -80,6 +83,7 @@ describe('deploy / operating / writers', () => {
         const { podAntiAffinity, podAffinity } = spec?.affinity ?? {}
         return [metadata?.labels?.[aloneLabel], podAntiAffinity, podAffinity].map((one) => one !== undefined)
       }
+      equal(templateWith('shared').metadata?.labels?.[serviceLabel], 'app')
       deepEqual(placing('exclusive'), [true, true, false])
       for (const access of ['shared', 'read-only'] as const) deepEqual(placing(access), [false, false, true])
       deepEqual(placing('shared', workloadOf({ volumes: [] })), [false, false, false])

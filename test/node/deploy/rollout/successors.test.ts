@@ -1,9 +1,9 @@
 // Which Pods a deployment stops before their successors run: those are the ones whose successors must be checked.
-import { deepEqual } from 'node:assert/strict'
+import { deepEqual, equal } from 'node:assert/strict'
 import type { WorkloadObject } from '../../../../node/deploy/convert/types.ts'
 import { keyOf } from '../../../../node/deploy/rollout/kinds.ts'
 import { podOf } from '../../../../node/deploy/rollout/plan.ts'
-import { plannedSuccessors, stopsFirst } from '../../../../node/deploy/rollout/successors.ts'
+import { plannedSuccessors, stopsFirst, successorsOf } from '../../../../node/deploy/rollout/successors.ts'
 import type { Pod } from '../../../../node/objects/generated/core-v1.ts'
 import { oneOffLabel } from '../../../../node/objects/pods/projects.ts'
 import { required } from '../../../../protocol/base/assert.ts'
@@ -81,6 +81,11 @@ describe('deploy / rollout / successors', () => {
     deepEqual(planned(task, { ...serving, obstacles: [old], present: [task], isReplaced: true }), [])
   })
 
+  it('goes by the workload as the API would store it', () => {
+    const running = { workloads: [old], pods: serving.pods, replicaSets: [], revisions: [] }
+    equal(plannedSuccessors({ writes: [gentle], obstacles: [] }, new Map([[keyOf(next), next]]), running).length, 1)
+  })
+
   it('checks the service that takes the port of a removed one', () => {
     const door = { ports: [{ target: 80, published: 8080, mode: 'host' }] }
     const [before, bystander] = [workloadOf({ image: 'one', ...door }, 'before'), workloadOf({ image: 'one' }, 'other')]
@@ -109,5 +114,8 @@ describe('deploy / rollout / successors', () => {
     const change = { present: [before], pods: [podOn('a', before), podOn('b', before)] }
     deepEqual(planned(global('two'), change), ['a 2', 'b 2'])
     deepEqual(planned(global('two', { placement: { constraints: ['node.hostname == b'] } }), change), ['any 2'])
+    const stopped = (one: WorkloadObject, by: WorkloadObject) =>
+      successorsOf(by, [one], [podOn('a', one), podOn('b', one)]).map(({ pod }) => pod.status?.nominatedNodeName)
+    deepEqual([stopped(old, global('two')), stopped(before, next)], [['a'], ['a']])
   })
 })

@@ -1,5 +1,5 @@
 // Starting containers on the fake runtime: what they get, and what is said when it cannot be.
-import { deepEqual, equal, match, ok } from 'node:assert/strict'
+import { deepEqual, doesNotMatch, equal, match, ok } from 'node:assert/strict'
 import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -92,6 +92,7 @@ describe('kubelet / pod / starter', () => {
     }
     const volumes = [{ name: 'data', emptyDir: {} }]
     equal(await why({ volumes, hostNetwork: true }), '')
+    doesNotMatch(await why({ volumes: [{ name: 'data', csi: { driver: 'disks' } }] }), /shoal promote/)
     isRehearsal = true
     match(await why({ volumes, hostNetwork: true }), /host network.*shoal promote/)
     match(await why({ volumes: [{ name: 'data', csi: { driver: 'disks' } }] }), /original cluster.*shoal promote/)

@@ -9,13 +9,20 @@ function nodeOf(number: number, labels = {}, declaredFeatures = [clientsFeature]
   return required(clientNodeOf(node), 'a node')
 }
 
-const [own, peer, guest, older] = [nodeOf(1), nodeOf(2), nodeOf(3, { [guestLabel]: 'true' }), nodeOf(4, {}, [])]
 const linesOf = (self: ClientNode, others: readonly ClientNode[], pattern: RegExp): readonly string[] =>
   clientRules([{ family: 'IPv4', podCidr: self.podCidr, clusterCidr: '10.244.0.0/16' }], self, others)
     .split('\n')
     .flatMap((line) => (pattern.test(line) ? line.trim() : []))
 
 describe('network / clients / rules', () => {
+  let own: ClientNode, peer: ClientNode, guest: ClientNode, older: ClientNode
+  beforeEach(() => {
+    own = nodeOf(1)
+    peer = nodeOf(2)
+    guest = nodeOf(3, { [guestLabel]: 'true' })
+    older = nodeOf(4, {}, [])
+  })
+
   it('believes a peer, and no guest', () => {
     const mark = 0x54_00_f4_02
     deepEqual(linesOf(own, [peer, guest], /set trusted/), [`set trusted { type mark; elements = { ${mark} }; }`])

@@ -11,6 +11,8 @@ import { memoryStore } from '../../../support/peer/memory-store.ts'
 import { thinEntry } from '../../../../node/store/partial.ts'
 import { encodeTransaction } from '../../../../protocol/message/codec.ts'
 import type { Transaction, TransactionResult } from '../../../../protocol/message/transaction.ts'
+import { sizeLevel } from '../../../../protocol/base/levels.ts'
+import { featureLevelKey } from '../../../../protocol/state/rows.ts'
 import { AgreedTable } from '../../../support/peer/agreed-table.ts'
 
 describe('peer / guests / desk', () => {
@@ -75,6 +77,7 @@ describe('peer / guests / desk', () => {
     const ant = { ...gnu, peer: 'ant', name: 'ant', role: 'peer' }
     await table.commit({ conditions: [], writes: [gnu, ant].map((one) => putJson(peerKeyOf(one.peer), one)) })
     let commits = 0
+    let meanwhile: object | undefined
     const desk = new GuestDesk({
       store: table.store,
       clock: systemClock(),
@@ -82,8 +85,11 @@ describe('peer / guests / desk', () => {
       barrier: () => Promise.resolve(),
       guests: () => [],
       ask: () => Promise.resolve({ why: 'nobody is asked' }),
-      commit: (transaction) => {
+      commit: async (transaction) => {
         commits++
+        const writes = meanwhile === undefined ? [] : [putJson(peerKeyOf('gnu'), meanwhile)]
+        meanwhile = undefined
+        await table.commit(withOwnRevision({ conditions: [], writes }))
         return table.commit(withOwnRevision(transaction))
       },
     })
@@ -105,6 +111,11 @@ describe('peer / guests / desk', () => {
     for (const command of forbidden) equal(await outcome('gnu', command), 'overloaded')
     equal(commits, 0)
     equal(await outcome('gnu', own({ zone: 'home' })), 'applied')
+    // A guest that was made a follower meanwhile has no data key by which that would show.
+    await table.commit({ conditions: [], writes: [putJson(featureLevelKey, sizeLevel)] })
+    meanwhile = { ...gnu, role: 'follower' }
+    equal(await outcome('gnu', own({ zone: 'away' })), 'overloaded')
+    deepStrictEqual(parseObject(table.store.get(peerKeyOf('gnu'))?.value), { ...gnu, role: 'follower' })
   })
 
   it('a write of a guest that is trusted by then changes the role nowhere', () => overtakenBy('peer'))
