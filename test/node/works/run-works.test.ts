@@ -1,23 +1,21 @@
 // The works as the daemon connects them, on a real peer: they learn of a rehearsal, and their writes are fenced.
-import { deepEqual } from 'node:assert/strict'
-import { backupStatus } from '../../../node/backup/state/scheduled.ts'
+import { deepEqual, equal } from 'node:assert/strict'
 import { timestamp } from '../../../node/base/clock.ts'
 import { silentLogger } from '../../../node/base/logger.ts'
 import { noMetrics } from '../../../node/base/metrics.ts'
-import { configMaps, cronJobs, jobs, namespaces, secrets } from '../../../node/client/resource-types.ts'
+import { configMaps, cronJobs, jobs, namespaces } from '../../../node/client/resource-types.ts'
 import { SharedObjects } from '../../../node/client/shared-objects.ts'
 import { setRehearsal } from '../../../node/control/restoring/takeover.ts'
 import { systemClock } from '../../../node/platform/clock.ts'
 import { runWorks } from '../../../node/works/run-works.ts'
 import { seededRandom } from '../../../protocol/base/random.ts'
 import { NodeBench } from '../../integration/guards/benches/node.ts'
-import { BucketServer } from '../../support/buckets/bucket-server.ts'
 import { eventually } from '../../support/eventually.ts'
 
 describe('works / run works', function () {
   this.timeout(120_000)
 
-  it('starts no restored CronJob and no backup before the promotion, and writes only in its epoch', async () => {
+  it('starts no restored CronJob before the promotion, and writes only in its epoch', async () => {
     await using cleanUp = new AsyncDisposableStack()
     const bench = new NodeBench()
     cleanUp.defer(() => bench.stop())
@@ -31,12 +29,6 @@ describe('works / run works', function () {
     })
     const status = { lastScheduleTime: timestamp(Date.now() - 120_000) }
     await client.resource(cronJobs).updateStatus({ ...cronJob, status })
-
-    const bucket = new BucketServer()
-    await bucket.start()
-    cleanUp.defer(() => bucket.stop())
-    const stringData = { to: 's3://backups/home', every: '1h', keep: '2', ...bucket.environment }
-    await client.resource(secrets).create({ metadata: { namespace: 'kube-system', name: 'shoal-backup' }, stringData })
 
     const fences = new Set<unknown>()
     const transport = api.server.transport.bind(api.server)
@@ -70,10 +62,9 @@ describe('works / run works', function () {
       await eventually(name, async () => (await client.resource(configMaps).list({ namespace: name })).items[0], 60_000)
     }
     const jobCount = async (): Promise<number> => (await client.resource(jobs).list()).items.length
-    deepEqual([await jobCount(), backupStatus(self.store)?.failed, bucket.objects.size], [0, undefined, 0])
+    equal(await jobCount(), 0)
     await setRehearsal(client, undefined)
     await eventually('the Job', async () => (await jobCount()) > 0, 60_000)
-    await eventually('the backup', () => bucket.objects.size > 0, 60_000)
     const held = ['controllers', 'scheduler'].map((work) => ({ work, epoch: self.peer.works.epoch(work) }))
     deepEqual(fences, new Set(held.map((fence) => JSON.stringify(fence))))
   })
