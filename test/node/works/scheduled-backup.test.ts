@@ -17,6 +17,7 @@ import { openRollbacks } from '../../../node/backup/state/history.ts'
 import { timestamp } from '../../../node/base/clock.ts'
 import { rollbackAccepted } from '../../../node/copies/api.ts'
 import { putJson } from '../../../node/peer/records.ts'
+import { rehearsalAnnotation, rehearsalKey } from '../../../node/objects/returning/rehearsal.ts'
 import { BucketServer } from '../../support/buckets/bucket-server.ts'
 import { BucketProxy, refusal } from '../../support/buckets/proxy.ts'
 import { bytesOf } from '../../support/buckets/suite.ts'
@@ -81,6 +82,25 @@ describe('works / scheduled backup', () => {
       status: () => backupStatus(single.store),
     }
   }
+
+  it("neither writes to the original's bucket nor prunes it during a rehearsal", async () => {
+    const { clock, set, look, single } = make()
+    const annotate = (annotations: object) =>
+      single.commit({ conditions: [], writes: [putJson(rehearsalKey, { metadata: { annotations } })] })
+    const stored = () => [...server.objects.keys()].filter((key) => key.startsWith('rehearsed/'))
+    await set({ to: 's3://backups/rehearsed', every: '1h', keep: '1', ...server.environment })
+    await look()
+    const before = stored()
+    equal(before.length, 1)
+    await annotate({ [rehearsalAnnotation]: '{}' })
+    clock.advance(2 * hour)
+    await look()
+    deepEqual(stored(), before)
+    await annotate({})
+    await look()
+    deepEqual([stored().length, stored().includes(before[0] ?? '')], [1, false])
+    for (const key of stored()) server.objects.delete(key)
+  })
 
   it('saves when it is due, keeps the newest, and ends with its Secret', async () => {
     const { clock, set, look, status } = make()
