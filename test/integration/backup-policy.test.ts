@@ -31,7 +31,9 @@ describe('backup policy', function () {
   })
 
   async function run(line: string): Promise<{ readonly status: number; readonly text: string }> {
-    const { status, out, err } = await withSchedule(node, () => node.users.run(line, [], 'root'))
+    const words = line.split(' ')
+    const command = words.splice(0, words[0] === 'backups' ? 2 : 1).join(' ')
+    const { status, out, err } = await withSchedule(node, () => node.users.run(command, words, 'root'))
     return { status, text: [...err, ...out].join('\n') }
   }
   async function shoal(line: string): Promise<string> {
