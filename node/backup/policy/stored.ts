@@ -25,7 +25,10 @@ import { backupRequestKey } from './requests.ts'
 export interface PolicyParts {
   readonly store: StateReader
   readonly client: Client
-  readonly peer: Pick<Peer, 'keys' | 'agreed'>
+  readonly peer: {
+    readonly keys: Pick<Peer['keys'], 'dataKey' | 'dataKeys'>
+    readonly agreed: Pick<Peer['agreed'], 'commit' | 'quorum'>
+  }
   readonly clock: Clock
 }
 

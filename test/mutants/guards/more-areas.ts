@@ -62,9 +62,30 @@ export const moreAreas: readonly Area[] = [
   },
   {
     name: 'limits',
-    sources: ['node/objects/team/fixed-allow.ts'],
-    tests: ['test/node/objects/team/{allow-lines,fixed-allow}.test.ts'],
+    sources: ['node/{cli/deploying,objects/team}/fixed-allow.ts'],
+    tests: ['test/node/objects/team/{allow-lines,fixed-allow}.test.ts', 'test/node/cli/deploying/fixed-allow.test.ts'],
   },
+  {
+    name: 'retention',
+    sources: ['node/backup/policy/{pruning,requests,stored}.ts', 'node/backup/{policy,retention}.ts'],
+    tests: ['test/node/backup/{policy/changes,policy/pruning,policy/stored,retention}.test.ts'],
+  },
+  {
+    name: 'databases',
+    sources: ['node/deploy/databases/{findings,servers,versions}.ts'],
+    tests: ['test/node/deploy/databases/*.test.ts'],
+  },
+  {
+    name: 'clones',
+    sources: ['node/backup/projects/{clone-plan,clone-pods,data,room}.ts'],
+    tests: ['test/node/backup/projects/{clone-plan,data,room}.test.ts'],
+  },
+  {
+    name: 'volume-delete',
+    sources: ['node/cli/verbs/volumes/deleting.ts'],
+    tests: ['test/node/cli/verbs/volumes/deleting.test.ts'],
+  },
+  { name: 'selection', sources: ['node/cli/remote/selection.ts'], tests: ['test/node/cli/remote/selection.test.ts'] },
   {
     name: 'forks',
     sources: ['node/control/history/fork-guard.ts'],

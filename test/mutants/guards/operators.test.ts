@@ -46,6 +46,22 @@ describe('mutants / guards / operators', () => {
     deepEqual((await run('none', 1, false)).covered, ['f.ts remove: (age + 1) < 8 -> false'])
   })
 
+  for (const [call, usual] of [
+    ['list.some', true],
+    ['list?.some', true],
+    ['(list)\n.every', false],
+  ] as const) {
+    it(`swaps some and every in ${JSON.stringify(call)}`, () => {
+      const { mutants: all, code } = instrument('f.ts', `(list) => ${call}((one) => one)`)
+      const ask = runInThisContext(`($switches) => ${code}`)(switches)
+      const answers = [all.find(({ id }) => id.endsWith('-> swapped'))?.id, undefined].map((id) => {
+        switches.activate(id)
+        return ask([true, false])
+      })
+      deepEqual(answers, [!usual, usual])
+    })
+  }
+
   it('keeps the names when the code is moved or wrapped', () => {
     const wrapped = source.replace("log.push(log[0] || 'check')", "log\n.push(\nlog[0] ||\n'check',\n)")
     deepEqual(namesIn(`const other = 1\n${wrapped}`), namesIn(source))

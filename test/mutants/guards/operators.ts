@@ -1,7 +1,7 @@
 // Finds the mutants of a source file, and rewrites the file so that each of them can be switched on (switches.ts).
 // Pure.
 import { stripTypeScriptTypes } from 'node:module'
-import { type AnyNode, type BinaryExpression, parse } from 'acorn'
+import { type AnyNode, type BinaryExpression, type MemberExpression, parse } from 'acorn'
 import { fullAncestor } from 'acorn-walk'
 
 /** One small change of a source file. */
@@ -14,7 +14,7 @@ export interface Mutant {
 
 interface Mutation {
   readonly node: AnyNode
-  readonly change: 'true' | 'false' | 'deleted' | 'boundary'
+  readonly change: 'true' | 'false' | 'deleted' | 'boundary' | 'swapped'
 }
 
 /** Text that takes the place of the code from `start` to `end`. */
@@ -104,12 +104,19 @@ function hasBoundary(node: AnyNode): boolean {
   return node.right.type !== 'Literal' || node.right.value !== 0
 }
 
+/** The `list.some` or `list.every` that the expression calls. */
+function quantifierOf(node: AnyNode): MemberExpression | undefined {
+  if (node.type !== 'CallExpression' || node.callee.type !== 'MemberExpression') return undefined
+  return !node.callee.computed && ['some', 'every'].includes(calleeName(node)) ? node.callee : undefined
+}
+
 function mutationsAt(node: AnyNode, ancestors: readonly AnyNode[]): readonly Mutation[] {
   // Code outside functions has run before any switch is set, and code in a template only words a message.
   if (!ancestors.some(isFunction) || ancestors.some(isText)) return []
   if (isDeletable(node)) return [{ node, change: 'deleted' }]
   const boundaries: readonly Mutation[] = hasBoundary(node) ? [{ node, change: 'boundary' }] : []
-  return [...boundaries, ...(isCondition(node, ancestors) ? conditionMutations(node) : [])]
+  const swaps: readonly Mutation[] = quantifierOf(node) === undefined ? [] : [{ node, change: 'swapped' }]
+  return [...boundaries, ...swaps, ...(isCondition(node, ancestors) ? conditionMutations(node) : [])]
 }
 
 /** The name of the method or top-level declaration. */
@@ -137,6 +144,12 @@ function oneLine(code: string): string {
 function operatorEdit(code: string, { left, operator }: BinaryExpression): Edit {
   const start = code.indexOf(operator, left.end)
   return { start, end: start + operator.length, text: `, '${operator}',` }
+}
+
+/** `.some` becomes a computed member, which leaves an optional chain whole. */
+function quantifierEdit(code: string, { property: { start, end }, optional }: MemberExpression, id: string): Edit {
+  const text = `[$switches.quantifier(${JSON.stringify(id)}, '${code.slice(start, end)}')]`
+  return { start: optional ? start : code.lastIndexOf('.', start), end, text }
 }
 
 /** What goes before and behind the mutated code. */
@@ -172,6 +185,11 @@ export function instrument(
     counts.set(name, count)
     const id = count === 1 ? name : `${name} (${count})`
     mutants.push({ id, file, line: node.loc?.start.line ?? 0 })
+    const quantifier = change === 'swapped' ? quantifierOf(node) : undefined
+    if (quantifier !== undefined) {
+      edits.push(quantifierEdit(code, quantifier, id))
+      continue
+    }
     const [before, behind] = wrapperOf(mutation, id)
     edits.push({ start: node.start, end: node.start, text: before })
     edits.unshift({ start: node.end, end: node.end, text: behind })

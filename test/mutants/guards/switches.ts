@@ -34,3 +34,9 @@ export function compare(id: string, left: number, operator: '<' | '<=' | '>' | '
   const results = { '<': left < right, '<=': left <= right, '>': left > right, '>=': left >= right }
   return results['<='] && results['>='] && isActive(id) ? !results[operator] : results[operator]
 }
+
+/** The name of a method of lists, in which the mutant exchanges `some` and `every`. */
+export function quantifier(id: string, name: 'some' | 'every'): 'some' | 'every' {
+  if (!isActive(id)) return name
+  return name === 'some' ? 'every' : 'some'
+}

@@ -68,6 +68,11 @@ describe('identity / rbac rules', () => {
     }
   })
 
+  it('one of several rules is enough to grant it, and no rule grants nothing', () => {
+    const [pods, secrets] = [ruleOf({ resources: ['pods'] }), ruleOf({ resources: ['secrets'] })]
+    deepEqual([missingRules([pods], [secrets, pods]), missingRules([pods], [])], [[], [pods]])
+  })
+
   it('who has some objects may grant only those', () => {
     const named = (...resourceNames: string[]): PolicyRule => ruleOf({ resources: ['pods'], resourceNames })
     deepEqual(missingRules([named('a', 'b'), named()], [named('a')]), [named('b'), named()])

@@ -87,6 +87,11 @@ describe('undo / undo plan', () => {
     })
   }
 
+  it('brings back what has one of its owners left', () => {
+    const ownerReferences = [{ uid: 'uid-gone' }, { uid: 'uid-there' }]
+    deepEqual(said(plan([{ before: thing('a', {}, { ownerReferences }) }])), ['create a'])
+  })
+
   it('finds no conflict in what an earlier run of the same undo has recreated', () => {
     const namespace = (metadata = {}) => ({ ...thing('shop', {}, metadata), kind: 'Namespace' })
     const pod = (nodeName: string) => ({ ...thing('p', {}), kind: 'Pod', spec: { nodeName } })

@@ -104,6 +104,14 @@ describe('undo / wishes', () => {
     equal(undone({ namespace: 'shop', what: 'widget/one' }).object, '/registry/a.test/widgets/shop/one')
   })
 
+  it('takes a word for each kind that has that name', () => {
+    const both = new KindTable([])
+    for (const group of ['a.test', 'b.test'])
+      both.define({ spec: { group, names: { plural: 'widgets', kind: 'Widget' } } })
+    const { wants } = selectShown(changes.all, wishOf({ what: 'widget' }), both, false, nowMs)
+    equal(wants('/registry/b.test/widgets/shop/one'), true)
+  })
+
   it('refuses what is ambiguous or unknown', () => {
     throws(() => undone({ what: 'widget/one' }), /shop\/one.*blog\/one/)
     throws(() => undone({ what: 'gadget/one' }), { code: 'SHOAL_NO_SUCH_KIND' })

@@ -9,7 +9,7 @@ import type { JsonObject } from '../../../node/objects/json.ts'
 import { act } from '../../../node/undo/acting.ts'
 import { stoppedMs } from '../../../node/undo/limits.ts'
 import type { UndoPlan } from '../../../node/undo/undo-plan.ts'
-import { withoutSecondServers } from '../../../node/undo/writers.ts'
+import { removedFirst, withoutSecondServers } from '../../../node/undo/writers.ts'
 import { FakeApi } from '../../support/api/fake-api.ts'
 
 const specOf = (path: string, image = 'postgres:17'): JsonObject => ({
@@ -67,6 +67,11 @@ describe('undo / writers', () => {
     const requests: string[] = []
     equal((await undoRename(1, requests)).length, 3)
     deepEqual(requests, ['DELETE /pg Foreground', 'GET /pg', 'GET /pg', 'POST', 'DELETE /web Background'])
+  })
+
+  it('removes it first also if other objects come back with the server', () => {
+    const returns = [...returning.returns, { object: server('web', {}), uid: 'web' }]
+    deepEqual(removedFirst({ ...empty, returns, removals: [pg] }), [pg])
   })
 
   it('creates nothing if it stays', async () => {

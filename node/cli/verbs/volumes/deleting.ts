@@ -5,9 +5,9 @@ import { persistentVolumeClaims, persistentVolumes, pods } from '../../../client
 import type { PersistentVolumeClaim, Pod } from '../../../objects/generated/core-v1.ts'
 import { isPodTerminal } from '../../../objects/pods/lifecycle.ts'
 import { claimKeysOf } from '../../../objects/volumes/claims.ts'
-import { confirmed, yesFlag } from '../../confirming.ts'
+import { confirmed, type YesFlag, yesFlag } from '../../confirming.ts'
 import { badArgument, notReady } from '../../errors.ts'
-import { usingClient } from '../../kube-client.ts'
+import { type ClientCall, usingClient } from '../../kube-client.ts'
 import { pollUntil } from '../../polling.ts'
 import { clusterFlags } from '../../remote/flags.ts'
 import { defineVerb } from '../../verb.ts'
@@ -73,6 +73,23 @@ async function remove(client: Client, { key, claim, endedPods }: Doomed): Promis
   throw notReady.make({ what: `${key} was not deleted`, seconds: waiting.timeoutMs / 1000, hint })
 }
 
+/** Examines all claims, asks, and deletes them. Returns the exit status. */
+export async function deleteVolumes(call: ClientCall<readonly string[], YesFlag>): Promise<number> {
+  const { context, client, args, flags } = call
+  const doomed = await Promise.all([...new Set(args)].map((key) => examine(client, key)))
+  for (const line of doomed.flatMap(linesOf)) context.out(line)
+  if (!(await confirmed(flags, 'volume delete', 'delete'))) {
+    context.out('Nothing was done.')
+    return 1
+  }
+  for (const { key, claim } of doomed) {
+    // A Pod may have started while the user was asked.
+    await remove(client, { ...(await examine(client, key)), claim })
+    context.out(`${key} is deleted.`)
+  }
+  return 0
+}
+
 /** The command. */
 export const volumeDeleteVerb = defineVerb({
   usage: 'volume delete <volume...>',
@@ -81,18 +98,5 @@ export const volumeDeleteVerb = defineVerb({
   changes: true,
   flags: [yesFlag, ...clusterFlags],
   examples: ['shoal volume delete shop/old-uploads'],
-  run: usingClient(async ({ context, client, args, flags }) => {
-    const doomed = await Promise.all([...new Set(args)].map((key) => examine(client, key)))
-    for (const line of doomed.flatMap(linesOf)) context.out(line)
-    if (!(await confirmed(flags, 'volume delete', 'delete'))) {
-      context.out('Nothing was done.')
-      return 1
-    }
-    for (const { key, claim } of doomed) {
-      // A Pod may have started while the user was asked.
-      await remove(client, { ...(await examine(client, key)), claim })
-      context.out(`${key} is deleted.`)
-    }
-    return 0
-  }),
+  run: usingClient((call) => deleteVolumes(call)),
 })

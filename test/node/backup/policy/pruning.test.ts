@@ -93,6 +93,14 @@ describe('backup / policy / pruning', function () {
     deepEqual(await backUp(3, undefined, { passphrase: 'four words that are new' }), [1, 2, 3])
   })
 
+  it('keeps the last backup of a volume for as long as it fails, also if others succeed', async () => {
+    const failing = [folder, { claim: data.claim, lack: 'its node is down' }]
+    await backUp(1, [data, folder])
+    deepEqual(await backUp(2, failing), [1, 2])
+    deepEqual(await backUp(200, failing), [1, 200])
+    deepEqual(held, [])
+  })
+
   it('does not let a backup without some data stand for its month', async () => {
     await save(10, [data, folder])
     await save(20, [data, folder])

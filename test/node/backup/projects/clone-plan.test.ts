@@ -3,9 +3,14 @@ import { deepEqual, doesNotMatch, equal, match } from 'node:assert/strict'
 import { type ClonePlan, planClone } from '../../../../node/backup/projects/clone-plan.ts'
 import { gapsOf } from '../../../../node/backup/projects/data.ts'
 import { typed } from '../../../../node/backup/restoring/volumes.ts'
+import { volumesPrefix } from '../../../../node/backup/state/objects.ts'
+import { devicesAnnotation } from '../../../../node/objects/docker/annotations.ts'
 import type { Deployment } from '../../../../node/objects/generated/apps-v1.ts'
 import type { JsonObject } from '../../../../node/objects/json.ts'
-import { savedObject, savedProject } from './saved-project.ts'
+import { recordName } from '../../../../node/objects/pods/project-record.ts'
+import { managerLabel, projectLabel, webPortName } from '../../../../node/objects/pods/projects.ts'
+import { onNode } from '../../../support/volumes/volume-fixtures.ts'
+import { copy, savedObject, savedProject } from './saved-project.ts'
 
 const web = (pod: JsonObject, container: JsonObject = {}) =>
   savedObject('apps/deployments', 'web', {
@@ -15,6 +20,14 @@ const mounting = (path: string, mount: JsonObject = {}) =>
   web({ volumes: [{ name: 'v', hostPath: { path } }] }, { volumeMounts: [{ name: 'v', mountPath: '/data', ...mount }] })
 const podOf = ({ objects }: ClonePlan) =>
   typed<Deployment>(JSON.parse(JSON.stringify(objects[0]?.object))).spec?.template.spec
+
+const cloneOf = (...project: Parameters<typeof savedProject>): ClonePlan => planClone(savedProject(...project), 'test')
+const namesIn = ({ objects }: ClonePlan) => objects.map(({ object }) => object.metadata.name)
+const mountsIn = (plan: ClonePlan) => podOf(plan)?.containers[0]?.volumeMounts
+const hostPaths = (...paths: string[]) => paths.map((path, at) => ({ name: `v${at}`, hostPath: { path } }))
+const mountedAt = (...paths: string[]) => ({
+  volumeMounts: paths.map((mountPath, at) => ({ name: `v${at}`, mountPath })),
+})
 
 describe('backup / projects / clone plan', () => {
   const operated = { ownerReferences: [{ kind: 'Cluster', controller: true }] }
@@ -86,5 +99,93 @@ describe('backup / projects / clone plan', () => {
   it('refuses a path that has other data on each node', () => {
     const project = savedProject([mounting('/srv/a')], ['shop/n1:/srv/a', 'shop/n2:/srv/a'])
     match(planClone(project, 'test').refusals.join(), /on several nodes/)
+  })
+
+  it('refuses it also beside other volumes, but not if the Pod names its node or does not use it', () => {
+    const titles = ['shop/n1:/srv/a', 'shop/n2:/srv/a', 'shop/n1:/srv/b']
+    const both = { volumes: hostPaths('/srv/a', '/srv/b') }
+    const { refusals } = cloneOf([web(both, mountedAt('/a', '/b'))], titles)
+    deepEqual([/srv.a on several/.test(refusals.join()), refusals.join().includes('/srv/b')], [true, false])
+    const other = cloneOf([mounting('/srv/b')], titles)
+    deepEqual([other.refusals, podOf(other)?.volumes?.map(({ name }) => name)], [[], ['host-folder-3']])
+    for (const n of [1, 2]) {
+      const pinned = cloneOf([web({ volumes: hostPaths('/srv/a'), nodeName: `n${n}` }, mountedAt('/a'))], titles)
+      deepEqual([pinned.refusals, mountsIn(pinned)?.[0]?.name], [[], `host-folder-${n}`])
+    }
+  })
+
+  it('accepts what stays within the namespace', () => {
+    const affinity = { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [{}] } }
+    const securityContext = { capabilities: { add: ['IPC_LOCK'] } }
+    const volumes = hostPaths('/srv/read')
+    const volumeMounts = [{ name: 'v0', mountPath: '/a', readOnly: true }]
+    const plan = cloneOf([web({ affinity, hostNetwork: false, volumes }, { securityContext, volumeMounts })])
+    deepEqual([plan.refusals, podOf(plan)?.containers[0]?.securityContext], [[], { capabilities: { add: [] } }])
+  })
+
+  it('leaves the objects of controllers to them', () => {
+    const ofSet = { ownerReferences: [{ kind: 'ReplicaSet', controller: true }] }
+    const pod = savedObject('core/pods', 'web-1', { metadata: ofSet })
+    const plan = cloneOf([pod, savedObject('example.com/things', 'x', { metadata: operated })])
+    deepEqual([plan.refusals, plan.objects, plan.leftOut], [[], [], []])
+  })
+
+  it('has the settings of the project, but not its record or the Service of a host', () => {
+    const labels = { [projectLabel]: 'shop', [managerLabel]: 'shoal' }
+    const spec = { selector: labels, ports: [{ port: 80, targetPort: webPortName }] }
+    const settings = [recordName, 'settings'].map((name) => savedObject('core/configmaps', name))
+    const host = savedObject('core/services', 'web', { metadata: { labels }, spec })
+    deepEqual(namesIn(cloneOf([savedObject('core/secrets', 'key'), ...settings, host])), ['key', 'settings'])
+  })
+
+  it('renames only its own project, and takes no address of production', () => {
+    const service = (clusterIP: string, project: string) => {
+      const labels = { [projectLabel]: project }
+      const spec = { clusterIP, selector: { ...labels, app: 'shop' } }
+      const [cloned] = cloneOf([savedObject('core/services', 'db', { metadata: { labels }, spec })]).objects
+      const { metadata, spec: made } = JSON.parse(JSON.stringify(cloned?.object))
+      return [metadata.labels, made]
+    }
+    const [own, other] = [{ [projectLabel]: 'test' }, { [projectLabel]: 'blog' }]
+    deepEqual(service('10.96.0.7', 'shop'), [own, { selector: { ...own, app: 'shop' } }])
+    deepEqual(service('None', 'blog'), [other, { selector: { ...other, app: 'shop' }, clusterIP: 'None' }])
+  })
+
+  it('gives each claim its copy and the node that had it', () => {
+    const claims = ['a', 'b'].map((name) =>
+      savedObject('core/persistentvolumeclaims', name, { spec: { volumeName: name } }),
+    )
+    const project = savedProject(claims, ['shop/a'])
+    const object = JSON.parse(JSON.stringify({ metadata: {}, spec: { nodeAffinity: onNode('n1') } }))
+    const entries = [{ key: `${volumesPrefix}a`, revision: 1, encrypted: undefined, text: '', object }]
+    const { volumes } = planClone({ ...project, backup: { ...project.backup, entries } }, 'test')
+    deepEqual(
+      volumes.map((one) => [one.title, one.node, one.copy]),
+      [
+        ['shop/a', 'n1', copy],
+        ['shop/b', '', undefined],
+      ],
+    )
+  })
+
+  it('redirects each mount by its own volume, and leaves the others as they are', () => {
+    const volumes = [...hostPaths('/srv/a', '/srv/b'), { name: 'v2', emptyDir: {} }]
+    const titles = ['shop/n1:/srv/a', 'shop/n1:/srv/b', 'shop/n1:/srv/a/c']
+    const { volumeMounts } = mountedAt('/a', '/b', '/a/c')
+    deepEqual(mountsIn(cloneOf([web({ volumes }, { volumeMounts: volumeMounts.toReversed() })], titles)), [
+      { name: 'v2', mountPath: '/a/c' },
+      { name: 'host-folder-2', mountPath: '/b', subPath: 'data' },
+      { name: 'host-folder-1', mountPath: '/a', subPath: 'data' },
+    ])
+    deepEqual(mountsIn(cloneOf([mounting('/srv/b', { subPathExpr: '$(POD)' })], titles)), [
+      { name: 'host-folder-2', mountPath: '/data', subPathExpr: 'data/$(POD)' },
+    ])
+  })
+
+  it('has no devices', () => {
+    const spec = { containers: [mountedAt('/dev/dri')], volumes: hostPaths('/dev/dri') }
+    const template = { metadata: { annotations: { [devicesAnnotation]: 'v0' } }, spec }
+    const plan = cloneOf([savedObject('apps/deployments', 'web', { spec: { template } })])
+    deepEqual([plan.refusals, mountsIn(plan), podOf(plan)?.volumes], [[], [], []])
   })
 })

@@ -27,4 +27,9 @@ describe('backup / projects / room', () => {
 
   it('finds no room on a node that does not answer', () =>
     match(whyNoRoom(undefined, nothing) ?? '', /does not report/))
+
+  it('nor on one that reports only its disk or its memory', () => {
+    const { fs, memory } = summary.node
+    for (const node of [{ fs }, { memory }]) match(whyNoRoom({ node }, nothing) ?? '', /does not report/)
+  })
 })

@@ -9,7 +9,7 @@ import { silentLogger } from '../../../../node/base/logger.ts'
 import { machineLayout, yardLayout } from '../../../../node/cli/machines/layout.ts'
 import { runCli } from '../../../../node/cli/program.ts'
 import { clusterNotChosen } from '../../../../node/cli/remote/errors.ts'
-import { selectCluster, type SelectingFlags } from '../../../../node/cli/remote/selection.ts'
+import { hasOwnDaemon, selectCluster, type SelectingFlags } from '../../../../node/cli/remote/selection.ts'
 import type { CliContext } from '../../../../node/cli/verb.ts'
 import { verbs } from '../../../../node/cli/verbs/registry.ts'
 import { ControlServer } from '../../../../node/control/control-server.ts'
@@ -141,18 +141,20 @@ describe('cli / remote / selection', () => {
     }
   })
 
-  it('a redirected output is a script', async () => {
+  it('a redirected input or output is a script, and so is a command that nobody watches', async () => {
     installDaemon()
     exportKubeconfig(far)
     const verb = required(
       verbs.find(({ usage }) => usage === 'token create'),
       'the verb',
     )
-    const flags = await typing('1', (context) => {
-      process.stdout.isTTY = false
-      return selectCluster(context, verb, {}, daemon())
-    })
-    deepEqual(flags, { dataDir: daemon() })
+    for (const stream of [process.stdin, process.stdout, undefined]) {
+      const flags = await typing('1', (context) => {
+        if (stream !== undefined) stream.isTTY = false
+        return selectCluster({ ...context, isWatched: stream !== undefined }, verb, {}, daemon())
+      })
+      deepEqual(flags, { dataDir: daemon() })
+    }
   })
 
   it('at a terminal, a command that destroys something asks, and has no default', async () => {
@@ -165,6 +167,33 @@ describe('cli / remote / selection', () => {
       for (const answer of ['', 'yes']) await rejects(select(name, answer), clusterNotChosen.is)
     }
     deepEqual(await select('undo', 'not asked', { dryRun: true }), { dryRun: true, context: 'test' })
+  })
+
+  it('a command of the daemon that changes something asks, also if its target is the former one', async () => {
+    installDaemon()
+    usualKubeconfig(far)
+    deepEqual(await select('token create', '2'), { context: 'test' })
+  })
+
+  it('--home selects `shoal up` at a terminal, and never the daemon', async () => {
+    const flags = { home: home() }
+    exportKubeconfig(far)
+    installDaemon()
+    deepEqual(await select('ls', 'not asked', flags), { ...flags, context: 'test' })
+    await startYard()
+    deepEqual(await select('ls', 'not asked', flags), { ...flags, kubeconfig: yardLayout(home()).kubeconfig })
+  })
+
+  it('a missing file in KUBECONFIG does not hide the cluster of another', async () => {
+    installDaemon()
+    exportKubeconfig(far)
+    listed = `${join(command.directory, 'missing')}:${listed}`
+    deepEqual(await select('status', 'not asked'), { context: 'test' })
+  })
+
+  it('an empty data directory is no daemon, and one that cannot be read may be one', () => {
+    mkdirSync(daemon())
+    deepEqual([hasOwnDaemon(daemon()), hasOwnDaemon(import.meta.filename)], [false, true])
   })
 
   it('a flag settles it', async () => {
@@ -182,6 +211,7 @@ describe('cli / remote / selection', () => {
     deepEqual([await select('deploy'), said], [{ context: 'test' }, []])
     deepEqual([await select('status', 'not asked'), said], [{ context: 'test' }, []])
     deepEqual(await select('status'), { dataDir: daemon() })
+    match(said.join(), /^warning: using the cluster this machine's/)
   })
 
   it('command lines reach the selected cluster, and the flags of the warning work', async () => {

@@ -122,6 +122,10 @@ describe('copies / controller / sweeper', () => {
     addKey()
     await sweep()
     deepEqual(await sweep(keptUnusedMs, ['away']), [[first], 1])
+    const files = new Map(holder.files)
+    holder.files.clear()
+    deepEqual(await sweep(0, ['b', 'away']), [[], 1])
+    for (const [name, size] of files) holder.files.set(name, size)
     holder.removeAll = async () => {}
     deepEqual(await sweep(0, [bucketHolder]), [[first], 1])
   })
@@ -138,6 +142,11 @@ describe('copies / controller / sweeper', () => {
     deepEqual(await sweep(keptUnusedMs, [bucketHolder]), [[first], 0])
     await sweep()
     deepEqual(await sweep(keptUnusedMs), [[], 0])
+  })
+
+  it('never removes a repository from a bucket if this cluster has no key for it', async () => {
+    await sweep(0, [bucketHolder])
+    deepEqual(await sweep(keptUnusedMs, [bucketHolder]), [[first], 0])
   })
 
   it('removes nothing once it is aborted', async () => {
@@ -169,6 +178,12 @@ describe('copies / controller / sweeper', () => {
     deepEqual(await sweep(), [[first, second], 1])
     volumes = [withCopies(2)]
     deepEqual(await sweep(), [[second], 1])
+  })
+
+  it('keeps a repository while the record names none that could replace it', async () => {
+    addKey()
+    volumes = [copiedVolume({ assignment: makeAssignment(), record: { round: 2 } })]
+    deepEqual(await sweep(), [[first], 1])
   })
 
   it('removes what a former holder has, but for a repository that the running round has begun', async () => {

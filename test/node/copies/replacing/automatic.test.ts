@@ -51,7 +51,7 @@ describe('copies / replacing / automatic', () => {
 
   for (const [when, fields] of Object.entries<Partial<AutomaticView>>({
     'the time is not over': { goneForMs: () => minuteMs - 1 },
-    'the peer may only be rebooting': { nodes: [changed('a', 0, { isShutDown: true })] },
+    'the peer may only be rebooting': { nodes: [changed('a', 0, { isShutDown: true }), ...living('b')] },
     'many peers went together': { nodes: [changed('a', 0), changed('b', 5), ...living('c')] },
     'there is no whole copy': { volume: volumeWith({ ...copyOf(1), damage: 'bad' }) },
     'an attempt has just failed': { claim: claimWith({}, { state: 'failed' }) },

@@ -262,6 +262,10 @@ describe('copies / replacing / plan', () => {
         { ...last, siblings: [{ ...last, meant: [filledFrom(copyOf(1))] }] },
         /of the same Pod/,
       ],
+      'nor before the other has its last copy': [
+        { ...last, siblings: [{ ...last, volume: closed(annotated(volumeWith(), request('1-last-8'))) }] },
+        /of the same Pod/,
+      ],
       'switches when the others are ready or have moved': [
         { ...last, siblings: [last, { claim: idleClaim, volume: copiedVolume({ home: 'b' }), meant: [] }] },
         /^switch to pvc-c1-1/,

@@ -255,6 +255,19 @@ describe('copies / rounds / guards', () => {
       deepEqual(calls, ['wait for Pods', 'instant', 'b backup'])
     })
 
+    it('waits for them also if another holder gets a copy in that round', async () => {
+      await round({ requests: [{ ...move, isLast: true }], holders: ['b', 'c'] })
+      equal(calls[0], 'wait for Pods')
+    })
+
+    it('records no copy for two requests if one was withdrawn', async () => {
+      const before = recorded()
+      const standing = { ...move, isStill: true }
+      await ask(standing)
+      await round({ requests: [standing, { ...standing, by: 'other' }] })
+      deepEqual(recorded(), before)
+    })
+
     it('reads the folder itself while no Pod may have it, but only for who has asked', async () => {
       const requests = [{ ...move, isStill: true }]
       await ask({ ...move, isStill: true })
@@ -311,6 +324,13 @@ describe('copies / rounds / guards', () => {
       deepEqual(calls, ['b reuse', 'instant', 'b backup'])
       await round({ fingerprint: 'same', tracked: 'other', requests: [move] })
       deepEqual(calls, ['b read', 'instant', 'b backup'])
+    })
+
+    it('builds on the copy of one holder while that of another is older', async () => {
+      await round({ holders: ['b', 'c'] })
+      await round({ fingerprint: 'same' })
+      await round({ fingerprint: 'same', tracked: 'same', holders: ['b', 'c'], requests: [move] })
+      deepEqual(calls.slice(0, 2), ['b reuse', 'c read'])
     })
 
     it('goes on without a holder that fails, and freezes no Pod if none is left', async () => {

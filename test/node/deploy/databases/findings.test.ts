@@ -32,16 +32,16 @@ describe('deploy / databases / findings', () => {
   const folder = projectFolder({})
 
   function objectsOf({ db, others, files, image }: Version): readonly ProjectObject[] {
-    const secrets = { key: { file: './key' } }
+    const secrets = { key: { file: './key' }, other: { file: './other' } }
     const compose = JSON.stringify({ services: { db, ...others }, volumes: { data: {}, next: {} }, secrets })
-    writeFiles(folder, { 'compose.yaml': compose, key: 'one', ...files })
+    writeFiles(folder, { 'compose.yaml': compose, key: 'one', other: 'one', ...files })
     const imageConfigs = new Map(image === undefined ? [] : [['db', imageConfigOf({ config: image })]])
     return convert(readProject({ folder, environment: {} }), { imageConfigs }).objects
   }
 
-  function said(before: Version | undefined, after: Version, readyReplicas = 1): string {
+  function said(before: Version | undefined, after: Version, status: object = { readyReplicas: 1 }): string {
     const live = (before === undefined ? [] : objectsOf(before)).map((object) =>
-      object.kind === 'Deployment' ? { ...object, status: { readyReplicas } } : object,
+      object.kind === 'Deployment' || object.kind === 'DaemonSet' ? Object.assign({}, object, { status }) : object,
     )
     const findings = databaseFindings(objectsOf(after), live)
     return findings.map(({ harm, problem, advice }) => `${harm}: ${problem}. ${advice}`).join('\n')
@@ -124,7 +124,7 @@ describe('deploy / databases / findings', () => {
 
   it('refuses nothing where the data may be upgraded, or are not the same', () => {
     const [old, next] = [on('postgres:16'), on('postgres:17')]
-    match(said(old, next, 0), /^likely: db is not running/)
+    match(said(old, next, { readyReplicas: 0 }), /^likely: db is not running/)
     const upgrade = { image: 'upgrader', volumes: ['data:/data'], deploy: { mode: 'replicated-job' } }
     equal(harmOf(old, { ...next, others: { upgrade } }), 'likely')
     equal(harmOf({ ...old, others: { upgrade } }, { ...next, others: { upgrade } }), 'certain')
@@ -210,5 +210,107 @@ describe('deploy / databases / findings', () => {
     equal(said(undefined, on('postgres:17', { volumes: ['data:/pg'], environment: { PGDATA: '/pg/data' } })), '')
     const configured = on('mongo:8.0', { volumes: ['data:/db', './mongod.conf:/etc/mongod.conf:ro'] })
     equal(said(undefined, { ...configured, files: { 'mongod.conf': 'storage:\n  dbPath: "/db"\n' } }), '')
+  })
+
+  it('takes only a server that runs its present template as proof of the version', () => {
+    for (const status of [{ observedGeneration: 1 }, { replicas: 2, updatedReplicas: 1 }])
+      match(said(on('postgres:16'), on('postgres:17'), { readyReplicas: 1, ...status }), /^likely: db is not running/)
+    const everywhere = { deploy: { mode: 'global' }, volumes: [`/srv/db:${targets.postgres}`] }
+    const [old, next] = [on('postgres:16', everywhere), on('postgres:17', everywhere)]
+    match(said(old, next, { numberReady: 1 }), /^certain/)
+    match(said(old, next, { numberReady: 0 }), /^likely: db is not running/)
+  })
+
+  it('expects no upgrade of a Job that cannot write the data', () => {
+    for (const volume of ['data:/data:ro', 'next:/data']) {
+      const job = { image: 'upgrader', volumes: [volume], deploy: { mode: 'replicated-job' } }
+      equal(harmOf(on('postgres:16'), { ...on('postgres:17'), others: { job } }), 'certain', volume)
+    }
+  })
+
+  it('takes a folder for the same if only one side names its node', () => {
+    const bound = { volumes: [`/srv/db:${targets.postgres}`] }
+    const pinned = { ...bound, deploy: { placement: { constraints: ['node.hostname==a'] } } }
+    equal(harmOf(on('postgres:16', bound), on('postgres:17', pinned)), 'certain')
+    equal(harmOf(on('postgres:16', pinned), on('postgres:17', bound)), 'certain')
+  })
+
+  it('compares each database only with itself', () => {
+    const other = on('postgres:17', { volumes: [`next:${targets.postgres}`] }).db
+    const both = { ...on('postgres:16'), others: { other } }
+    equal(said(on('postgres:16'), both), '')
+    equal(said(both, both), '')
+    equal(harmOf(both, { ...both, others: { other: { ...other, image: 'postgres:16' } } }), 'certain')
+    const renamed = { db: on('postgres:16').db, others: { pg: { ...other, image: 'postgres:16' } } }
+    equal(harmOf(both, renamed), 'certain')
+  })
+
+  it("advises another mount only on the way to PostgreSQL 18's folder", () => {
+    const parent = { volumes: ['data:/var/lib/postgresql'] }
+    doesNotMatch(said(on('postgres:16'), on('postgres:17')), /mount it/)
+    doesNotMatch(said(on('mysql:8.0'), on('mysql:26.7')), /mount it/)
+    doesNotMatch(said(on('postgres:18', parent), on('postgres:19', parent)), /mount it/)
+  })
+
+  it('names a changed password if the folder is unknown and any volume stays', () => {
+    const given = (image: string, POSTGRES_PASSWORD: string, ...volumes: string[]): Version =>
+      on(image, { environment: { POSTGRES_PASSWORD }, volumes })
+    const [data, next] = [`data:${targets.postgres}`, `next:${targets.postgres}`]
+    const changed = /another POSTGRES_PASSWORD/
+    match(said(given('postgres', 'a', data, 'next:/old'), given('postgres:17', 'b', data)), changed)
+    match(said(given('postgres:17', 'a', data), given('postgres', 'b', data)), changed)
+    equal(said(given('postgres', 'a', data), given('postgres', 'b', next)), '')
+    equal(
+      said(given('postgres:17', 'a', data, '/srv/b:/backup'), given('postgres:17', 'b', next, '/srv/b:/backup')),
+      '',
+    )
+    const inMemory = (POSTGRES_PASSWORD: string): Version =>
+      on('postgres:17', { environment: { POSTGRES_PASSWORD }, volumes: [], tmpfs: [targets.postgres] })
+    equal(said(inMemory('a'), inMemory('b')), '')
+    equal(said(given('postgres:17', 'a', data), given('postgres:17', '', data)), '')
+  })
+
+  it('reads the password from the file that the variable names', () => {
+    const environment = { POSTGRES_PASSWORD_FILE: '/run/secrets/key' }
+    const secrets = [{ source: 'other', target: 'first' }, 'key']
+    const given = (files: Readonly<Record<string, string>>): Version => ({
+      ...on('postgres:17', { environment, secrets }),
+      files,
+    })
+    equal(said(given({}), given({ other: 'two' })), '')
+    match(said(given({}), given({ key: 'two' })), /another POSTGRES_PASSWORD_FILE/)
+  })
+
+  it('tells an early MariaDB from MySQL, though both run mysqld', () => {
+    const built = (variable: string): Version => ({ ...on('my-db'), image: official('mysqld', variable) })
+    match(said(built('MARIADB_VERSION=1:10.3.9'), on('mariadb:10.5')), /from MariaDB 10\.3 to/)
+  })
+
+  it('knows what is no server, no folder of the data, and no storage', () => {
+    equal(said(on('postgres:16'), on('postgres:17', { command: 'sleep infinity' })), '')
+    equal(said(on('postgres:16'), on('postgres:17', { deploy: { mode: 'replicated-job' } })), '')
+    equal(said(undefined, on('mysql:8.4', { environment: { PGDATA: '/pg' } })), '')
+    equal(said(undefined, on('postgres', { volumes: ['data:/var/lib/postgresql'] })), '')
+    equal(said(on('mysql:8.4'), on('postgres', { volumes: [`data:${targets.mysql}`] })), '')
+    const inMemory = on('mysql:8.4', { volumes: [], tmpfs: [targets.mysql] })
+    equal(said(inMemory, on('mysql:8.4', { tmpfs: ['/scratch'] })), '')
+    equal(said(undefined, on('mysql:8.4', { volumes: ['/proc:/host'], tmpfs: ['/scratch'] })), '')
+  })
+
+  it('expects the old data in an anonymous volume only if it is new, or the old volume stays', () => {
+    const image = { Volumes: { '/var/lib/postgresql': {} } }
+    const running = objectsOf(on('postgres:17')).map((object) =>
+      Object.assign({}, object, { status: { readyReplicas: 1 } }),
+    )
+    function harms(volumes: readonly string[], kind: string): readonly string[] {
+      const wanted = objectsOf({ ...on('postgres:18', { volumes }), image })
+      const claims = wanted.filter((object) => object.kind === 'PersistentVolumeClaim')
+      const earlier = claims.map((claim) => Object.assign({}, claim, { kind }))
+      return databaseFindings(wanted, [...running, ...earlier]).map(({ harm }) => harm)
+    }
+    deepEqual(harms([], 'PersistentVolumeClaim'), [])
+    deepEqual(harms([], 'ConfigMap'), ['certain'])
+    deepEqual(harms([`data:${targets.postgres}`], 'PersistentVolumeClaim'), ['certain'])
+    equal(harmOf(on('postgres:16'), on('postgres:17', { volumes: ['data:/old'] })), 'likely')
   })
 })
