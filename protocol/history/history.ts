@@ -39,6 +39,8 @@ export class History {
   readonly #own: OwnHistory
   readonly #partners = new Map<PeerId, Partner>()
   #rollback: Rollback | undefined
+  /** When this process learnt of the rollback, and until when its time may be corrected. */
+  #notice: { readonly atMs: BootMs; untilMs: BootMs } | undefined
   /** Whether the vote was withdrawn for a rollback alone, so that the partners' answers can give it back. */
   #isRepairing: boolean
   /** Whether every member answers questions, so that its messages can wait for that. */
@@ -222,6 +224,7 @@ export class History {
     if (!continuesTheirs) this.#log.dropUncommitted()
     this.#isRepairing = true
     this.#rollback = { noticedBy, noticedMs: this.#wallMs, index, timeMs, hasCaughtUp: false }
+    this.#notice = { atMs: this.#nowMs, untilMs: Infinity }
     this.#rememberMs = this.#nowMs
     for (const partner of this.#partners.values()) partner.doubt()
     this.#ask(noticedBy, this.#partner(noticedBy))
@@ -255,9 +258,24 @@ export class History {
       this.#see(partner)
       if (partner.isAwaited || partner.isForked) this.#ask(peer, partner)
     }
+    this.#correctNotice()
     if (this.#isCatchingUp) this.#catchUp()
     if (this.#isStarting) this.#start(nowMs - this.#startedMs)
     if (this.#isRequired) this.#tellPosition()
+  }
+
+  /** Until a peer has heard the cluster's time, its clock shows that of its last write: the time of the snapshot. */
+  #correctNotice(): void {
+    const rollback = this.#rollback
+    if (this.#isCatchingUp) {
+      this.#notice ??= { atMs: this.#nowMs, untilMs: Infinity }
+      this.#notice.untilMs = this.#nowMs + limits.timeHeardMs
+    }
+    if (rollback === undefined || this.#notice === undefined || this.#nowMs > this.#notice.untilMs) return
+    const noticedMs = this.#wallMs - (this.#nowMs - this.#notice.atMs)
+    if (noticedMs - rollback.noticedMs < limits.timeCorrectedMs) return
+    this.#rollback = { ...rollback, noticedMs }
+    this.#rememberMs = this.#nowMs
   }
 
   /** When the next tick is needed. */

@@ -35,3 +35,7 @@ export const maxRememberedTerms = 256
 
 /** Peers with which histories are compared. Messages of further ones are dropped. */
 export const maxPartners = 2048
+/** A peer has heard the cluster's time at most this long after it has caught up. */
+export const timeHeardMs = 60_000
+/** The time at which a rollback was noticed is corrected only if it is too early by at least this. */
+export const timeCorrectedMs = 2_000
