@@ -138,9 +138,13 @@ const msOf = (time: string | null | undefined): number => Date.parse(time ?? '')
 
 const lastedMs = ({ startedAt, finishedAt }: Ended): number => msOf(finishedAt) - msOf(startedAt)
 
+/** containerd says this of a container whose process it does not find any more, as after a power cut. */
+const isLostWithNode = (ended: Ended | undefined): boolean => ended?.exitCode === 255 && ended.reason === 'Unknown'
+
 /** How a program ended, with its last words if it has a message. */
 function endOf(ended: Ended, spec: Container | undefined): string {
   const { exitCode = 0, reason, message = '' } = ended
+  if (isLostWithNode(ended)) return 'it was stopped with its node'
   const limit = spec?.resources?.limits?.['memory']
   if (reason === 'OOMKilled') return `it exceeded its memory limit${limit === undefined ? '' : ` (${limit})`}`
   const seconds = Math.round(lastedMs(ended) / 1000)
@@ -202,7 +206,7 @@ function killingProbe({ spec, events }: Looked, ended: Ended | undefined): strin
   const failure = newest(events, ['Unhealthy'], /^(Liveness|Startup) probe failed/)
   const said = (failure ?? killing)?.message
   if (said === undefined || ended === undefined) return said
-  if (ended.reason === 'OOMKilled') return undefined
+  if (ended.reason === 'OOMKilled' || isLostWithNode(ended)) return undefined
   if (msOf(killing?.lastTimestamp) >= msOf(ended.startedAt)) return said
   // Events of a Pod that has too many are dropped. Then it counts that the run ended as one does that is told to stop,
   // and not too early.
@@ -257,6 +261,8 @@ function crashOf(looked: Looked, ended: Ended | undefined): Cause {
     spec,
   } = looked
   if (ended?.reason === 'StartError') return startCause(name, ended.message)
+  if (isLostWithNode(ended) && looked.isLasting)
+    return waiting('pod-starting', `Container ${name} was stopped with its node, and is starting again`)
   const probe = killingProbe(looked, ended)
   if (probe !== undefined) {
     const advice = probeAdvice(
@@ -340,7 +346,7 @@ function readyCause(looked: Looked): Cause | undefined {
     const probe = killingProbe(looked, ended)
     const isLoop = (restartCount > 1 || probe !== undefined) && runsMs < 2 * lastedMs(ended) + outlastMs
     // A run that lasted, and ended with a reboot or a rare crash, is no part of a loop.
-    if (isLoop && lastedMs(ended) < restartToldMs) return cause
+    if (isLoop && lastedMs(ended) < restartToldMs && !isLostWithNode(ended)) return cause
     const what = `Container ${name} runs again, and was restarted ${Math.max(0, Math.round(runsMs / 1000))} s ago`
     return quoting(note('container-restarted', what), probe ?? endOf(ended, spec))
   }

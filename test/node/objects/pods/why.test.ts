@@ -75,6 +75,24 @@ describe('objects / pods / why', () => {
     )
   })
 
+  it('takes power cuts of the node for no crash loop', () => {
+    const times = { startedAt: '2026-01-01T00:00:00Z', finishedAt: '2026-01-01T00:01:00Z' }
+    const running = { running: { startedAt: times.finishedAt } }
+    function codes(reason: string): readonly string[] {
+      const terminated = { exitCode: 255, reason, ...times }
+      const before = { restartCount: 2, lastState: { terminated } }
+      const pods = [
+        inContainer(running, { ...before, ready: true }),
+        inContainer(running, before),
+        inContainer({ waiting: { reason: 'CrashLoopBackOff' } }, before),
+        inContainer({ terminated }, before),
+      ].map((one) => ({ ...one, spec: { ...one.spec, restartPolicy: 'Always' } }))
+      return pods.flatMap((one) => whyPod(one, [], Date.parse(times.finishedAt) + 30_000).map(({ code }) => code))
+    }
+    deepEqual(codes('Unknown'), ['container-restarted', 'pod-starting', 'pod-starting', 'pod-starting'])
+    deepEqual(codes('Error'), Array(4).fill('container-crashed'))
+  })
+
   it('last words stay inside one sentence, and a refused probe names its port', () => {
     const ended = { lastState: { terminated: { exitCode: 3, message: 'starting\nno database\n' } }, restartCount: 3 }
     equal(
