@@ -90,10 +90,11 @@ function ownNarrowPath(own: Sight, looked: readonly Looked[]): readonly Reported
   return [onNodes([own.name], broken('path-mtu', cause, 'Check its connection for packet loss, or lower its MTU.'))]
 }
 
-/** Silence does not show which end is at fault. It names this peer too, unless another one misses the silent one. */
+/** Silence does not show which end is at fault. It names this peer too, unless others blame the silent one. */
 function unanswered(own: Sight, silent: Looked, looked: readonly Looked[]): ReportedFinding {
   const { name, peer } = silent.record
   const found = unreachable(silent)
+  if (silent.isUnhealthy === true) return onNodes([name], found)
   if (found.code === 'path-mtu') {
     const remedy = `Check the path between ${own.name} and ${name} for packet loss, or lower the MTU of one of them.`
     return onNodes([name, own.name], { ...found, remedy })
@@ -118,7 +119,10 @@ function unreachable({ record, why, small }: Looked): Observation {
   if (/ECONNREFUSED/.test(why)) return broken('daemon-not-listening', `nothing listens at ${record.name} (${at}): the node is up, but its daemon is stopped or uses another port`, 'Run `systemctl status shoal` there.')
   if (/EHOSTUNREACH|ENETUNREACH/.test(why)) return broken('node-no-response', `there is no route to ${record.name} (${at}): the node is off, or the route is missing`, 'Start it, or check the routes.')
   if (/remote peer|identity|peer id/i.test(why)) return broken('node-key-mismatch', `a machine with another key answers in place of ${record.name} (${at}): the address is taken, or its data directory was replaced`)
-  return broken('node-no-response', `no answer from ${record.name} (${at}): ${why}`, 'Check that the node is on, and that no firewall drops the packets.')
+  // The transport's own words for this say nothing to people.
+  const reason = /muxer|(stream|connection) .*(closed|closing|reset|aborted)/i.test(why) ? 'the connection broke' : why
+  const remedy = 'Check that the node is on, and that no firewall drops the packets.'
+  return broken('node-no-response', `no answer from ${record.name} (${at}): ${reason}`, remedy)
 }
 
 const portsOf = (addresses: readonly string[]): string => [...new Set(addresses.map((address) => /\/tcp\/(\d+)/.exec(address)?.[1] ?? ''))].join(', ')

@@ -50,6 +50,8 @@ export interface Looked {
   readonly why: string
   /** It answered a short question, but not a long one. */
   readonly small?: boolean
+  /** The cluster has agreed that it is unhealthy. */
+  readonly isUnhealthy?: boolean
   /** The time here when its answer came, and how long the answer took. */
   readonly atMs: number
   readonly tookMs: number

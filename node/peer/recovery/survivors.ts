@@ -1,6 +1,7 @@
 // The main thread's part in what happens without agreement: it asks the other peers how they stand, answers their questions,
 // finds out who should recover a cluster that lost its majority, and follows a newer incarnation when it meets one.
 // It never recovers by itself; a person says so. The act is in recovery.ts, when the peer has stopped.
+import { isCurrent } from '../../../protocol/health/plan.ts'
 import type { PeerId } from '../../../protocol/base/ids.ts'
 import { provenLevel } from '../../../protocol/base/levels.ts'
 import type { PeerRecord } from '../../../protocol/engine/types.ts'
@@ -13,6 +14,7 @@ import { fewMachines } from '../../base/many.ts'
 import { validity } from '../../identity/certificates.ts'
 import type { Reply } from '../writes/asking.ts'
 import { incarnationLeft, noNewerIncarnation, recoveryImpossible, recoveryNotNeeded } from '../errors.ts'
+import { readSystem } from '../records.ts'
 import { diagnose, type Diagnosis, withUnasked } from './diagnosis.ts'
 import { chooseExamined, type Examined } from './examined.ts'
 import { Forks } from './forks.ts'
@@ -110,7 +112,11 @@ export class Survivors {
   async examine(): Promise<Diagnosis> {
     const machines = this.#deps.peers().length
     const { asked, missed } = this.examined()
-    const answers = await Promise.all(asked.map((record) => this.#lookAt(record)))
+    const { health = [] } = readSystem(this.#deps.store)
+    const unhealthy = new Set(health.filter(isCurrent).map(({ peer }) => peer))
+    const answers = await Promise.all(
+      asked.map(async (record) => ({ ...(await this.#lookAt(record)), isUnhealthy: unhealthy.has(record.peer) })),
+    )
     const looked = await Promise.all(answers.map(async (one): Promise<Looked> => {
       if (one.sight === undefined) return one
       // Longer than any packet: a way that carries only short ones breaks here.

@@ -39,6 +39,16 @@ describe('peer / diagnosis', () => {
     assert.deepEqual(subjects(lost('cat', 'no answer in time')), ['bee', 'ant'])
   })
 
+  it('blames no healthy node for the silence of an unhealthy one, and quotes no muxer', () => {
+    const why = 'The connection muxer is "closed" and not "open"'
+    const bees = [lost('bee', why, { isUnhealthy: true }), lost('bee', why, { isUnhealthy: true, small: true })]
+    for (const bee of bees) {
+      const { findings } = diagnose(sight('ant'), [bee, looked('cat')], { certificateMs: 2_000_000 })
+      assert.deepEqual(findings.flatMap(({ subjects }) => subjects.map(({ name }) => name)), ['bee'])
+      assert.doesNotMatch(findings[0]?.text ?? '', /muxer|\bant\b/)
+    }
+  })
+
   it('names both ends of a path that loses large packets, and itself alone if all its paths do', () => {
     const narrow = (name: string): Looked => lost(name, 'no answer in time', { small: true })
     const named = (...others: Looked[]): readonly string[] =>
