@@ -55,6 +55,7 @@ import { allObjects, findObject } from './rest.ts'
 import type { Ids, IsGuest, Rest } from './rest.ts'
 import { ServerPaths } from './documents/server-paths.ts'
 import { Storage } from './storage.ts'
+import type { CatchUp } from './team/revocation-check.ts'
 import { Authenticator } from './team/authenticator.ts'
 import type { CredentialRecords } from './team/credential-records.ts'
 import { lastUseRecorder } from './team/last-use.ts'
@@ -89,6 +90,8 @@ export interface ApiServerDeps {
   readonly judgePerson: JudgePerson
   /** Whether this peer knows that it was set back to a snapshot, and has not caught up. */
   readonly isSetBack: () => boolean
+  /** Whom this peer then waits for. */
+  readonly catchUp?: () => CatchUp
   /** Without it only personal kubeconfigs are listed and revoked. */
   readonly peerCredentials: PeerCredentials | undefined
   /** How long the main thread has waited for a processor in all its life. Without it processors never count as short. */
@@ -154,6 +157,7 @@ export class ApiServer implements Startable {
       tokens: this.tokens,
       outdated: (certificate) => this.#outdated(certificate),
       isSetBack: deps.isSetBack,
+      catchUp: deps.catchUp,
     })
     this.#revocations = authenticator.revocations
     const auditing = this.#auditing = new Auditing({ ...common, place: deps.audit, uid: () => deps.ids.uid() })

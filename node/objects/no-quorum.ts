@@ -6,5 +6,9 @@ export const noQuorumHeader = 'x-shoal-no-quorum-age-ms'
 /** A shorter loss of the quorum is taken for an election, and the dashboard and `shoal why` do not report it. */
 export const electionGraceMs = 5_000
 
+/** In the refusal of a node that was set back. Its remedy follows after a full stop. */
+export const setBackRefusal =
+  'was set back to a snapshot and has not caught up, so it cannot know which credentials are revoked'
+
 /** What the loss means for users. */
 export const noQuorumEffect = 'Nothing can be changed. What runs goes on, except for Pods that need a lease.'

@@ -18,7 +18,7 @@ import { RevocationCheck, type RevocationCheckDeps } from './revocation-check.ts
 import type { SignIn } from './sign-in-setting.ts'
 import { StoredSetting, type StoredSettingDeps } from './stored-setting.ts'
 
-export interface AuthenticatorDeps extends StoredSettingDeps, Pick<RevocationCheckDeps, 'isSetBack'> {
+export interface AuthenticatorDeps extends StoredSettingDeps, Pick<RevocationCheckDeps, 'isSetBack' | 'catchUp'> {
   readonly tokens: Pick<Tokens, 'verify'>
   readonly storage: Pick<Storage, 'store' | 'commit' | 'fresh' | 'isCurrent'>
   /** Why a certificate that is valid counts no more; undefined if it does. */

@@ -3,9 +3,11 @@
 // is served, and reported once the peer learns of the revocation. Only a peer that knows of its rollback refuses.
 import type { Clock, Timer } from '../../base/clock.ts'
 import type { Logger } from '../../base/logger.ts'
+import { someOf } from '../../base/many.ts'
 import { ApiError } from '../../client/errors.ts'
 import { credentialOf } from '../../identity/credentials.ts'
 import type { User } from '../../identity/users.ts'
+import { setBackRefusal } from '../../objects/no-quorum.ts'
 import { serviceUnavailable } from '../status.ts'
 import type { Storage } from '../storage.ts'
 import { type CredentialRecords, revocationOf } from './credential-records.ts'
@@ -17,9 +19,19 @@ const retryMs = 10_000
 /** Further credentials that are used without a quorum are not remembered. */
 const uncheckedMost = 1_000
 
-const setBackText =
-  'this node was set back to a snapshot and has not caught up, so it cannot know which credentials are revoked; ' +
-  'use another node, or run the command as root on this one'
+/** A node that was set back, and the voters that it waits for and does not reach. */
+export interface CatchUp {
+  readonly node: string
+  readonly absent: readonly string[]
+}
+
+function setBackText({ node, absent }: CatchUp = { node: 'this node', absent: [] }): string {
+  const remedy =
+    absent.length === 0
+      ? `Try again in a moment, use another node, or run the command as root on ${node}`
+      : `Start ${someOf(absent)}, which it needs to catch up. If that is impossible, see \`shoal recover\` on ${node}`
+  return `${node} ${setBackRefusal}. ${remedy}`
+}
 
 export interface RevocationCheckDeps {
   readonly storage: Pick<Storage, 'store' | 'isCurrent'>
@@ -27,6 +39,8 @@ export interface RevocationCheckDeps {
   readonly logger: Logger
   /** Whether other peers have told this one of a rollback from which it has not caught up. */
   readonly isSetBack: () => boolean
+  /** For the words of that refusal. */
+  readonly catchUp?: (() => CatchUp) | undefined
 }
 
 export class RevocationCheck {
@@ -45,12 +59,12 @@ export class RevocationCheck {
 
   /** Why the user's credential counts no more; undefined if it does, or may. Throws 503 on a peer that was set back. */
   async refusalOf(user: User): Promise<string | undefined> {
-    const { storage, clock, isSetBack } = this.#deps
+    const { storage, clock, isSetBack, catchUp } = this.#deps
     const id = credentialOf(user)
     const known = revocationOf(storage.store, user)
     if (id === undefined || known !== undefined) return known
     const isCurrent = clock.bootMs() < this.#last.untilMs ? this.#last.isCurrent : await this.#catchUp()
-    if (isSetBack() && !(await this.#catchUp())) throw serviceUnavailable(setBackText)
+    if (isSetBack() && !(await this.#catchUp())) throw serviceUnavailable(setBackText(catchUp?.()))
     const refusal = revocationOf(storage.store, user)
     if (refusal === undefined && !isCurrent && this.#unchecked.size < uncheckedMost) {
       // Its tokens are revoked apart from a credential itself.

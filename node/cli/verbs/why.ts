@@ -10,7 +10,7 @@ import { pastTime } from '../past-time.ts'
 import { clusterFlags, type TargetFlags } from '../remote/flags.ts'
 import { type CliContext, defineVerb, jsonFlag } from '../verb.ts'
 import { adviceLines, fetchAdvice } from '../why/advice.ts'
-import { explainsQuorum, fetchHistoryAnswer, type HistoryAnswer, historyAnswerLines } from '../history/why-lines.ts'
+import { fetchHistoryAnswer, type HistoryAnswer, historyAnswerLines } from '../history/why-lines.ts'
 import type { IsStale } from '../why/lines.ts'
 
 /** What is to be printed, once there is a client. */
@@ -124,8 +124,8 @@ async function aboutPast(since: string, target: string | undefined, namespace: s
 
 async function historyFor(client: Client, { history }: Question): Promise<HistoryAnswer> {
   if (history === 'none') return { findings: [] }
-  const { findings, fork } = await fetchHistoryAnswer(client)
-  return { findings: findings.filter(({ severity }) => history === 'all' || severity !== 'note'), fork }
+  const { findings, ...rest } = await fetchHistoryAnswer(client)
+  return { ...rest, findings: findings.filter(({ severity }) => history === 'all' || severity !== 'note') }
 }
 
 /** Prints the answer, and before it that there is no quorum, if so. */
@@ -136,17 +136,17 @@ async function answer(context: CliContext, flags: TargetFlags, question: Questio
   const isStale = (): boolean => freshness.ageMs !== undefined
   const print = async (client: Client): Promise<void> => {
     const history = await historyFor(client, question)
-    const isExplained = explainsQuorum(history)
     const isAfterTrouble = history.findings.some(({ severity }) => severity === 'broken')
     // An object may be missing only on this side of a fork.
     for (const line of historyAnswerLines(history)) context.out(line)
+    if (history.isRefused === true) return
     const lines = await freshness
       .afterElection(() => question.lines(client, isStale, isAfterTrouble))
       .finally(() => {
         // Also before an error: an object that an old copy lacks may exist.
         if (freshness.ageMs !== undefined) context.out(noQuorumLine(freshness.ageMs))
       })
-    const details = isStale() ? [...(await noQuorumDetails(client, namespace ?? '', isExplained)), ''] : []
+    const details = isStale() ? [...(await noQuorumDetails(client, namespace ?? '', history)), ''] : []
     for (const line of [...details, ...lines]) context.out(line)
     const advice = question.hasAdvice ? await fetchAdvice(context, client, namespace) : []
     for (const line of adviceLines(advice)) context.out(line)
@@ -165,8 +165,9 @@ async function answerAsJson(
   const { noQuorumFinding } = await import('../why/quorum-lines.ts')
   const freshness = new Freshness()
   const print = async (client: Client): Promise<void> => {
+    const { findings: ofHistory, fork, isRefused } = await historyFor(client, question)
+    if (isRefused === true) return context.out(JSON.stringify({ findings: ofHistory }, null, 2))
     const { findings = [], problems } = await freshness.afterElection(() => question.json(client))
-    const { findings: ofHistory, fork } = await historyFor(client, question)
     const isTold = ofHistory.some(({ code }) => code === 'no-quorum')
     const ofQuorum = freshness.ageMs === undefined || isTold ? [] : [noQuorumFinding(freshness.ageMs)]
     const advice = question.hasAdvice ? await fetchAdvice(context, client, namespace) : undefined

@@ -9,6 +9,7 @@ import { needsLease } from '../../objects/unique-pods.ts'
 import { kinds } from '../../why/kinds.ts'
 import { listed } from '../../why/words.ts'
 import { ifThere, type World } from '../../why/world.ts'
+import { explainsQuorum, type HistoryAnswer, isForked } from '../history/why-lines.ts'
 import { plainLine } from '../pod-words.ts'
 import { fetchDocument, ifRefused } from '../../why/reading/explaining.ts'
 import { explained } from './reading.ts'
@@ -48,21 +49,25 @@ export const noQuorumFinding = (ageMs: number): Finding => ({
   dependsOn: [],
 })
 
+const forkEffect =
+  'Nothing can be changed on its side of the fork, and its Pods that need a lease stop. ' +
+  'A side with a quorum still accepts writes.'
+
 /**
- * What stands below that line. Pods are looked for in `namespace`; an empty name is all of them. `isExplained`: the
- * cause is not that nodes are missing, and its remedy follows.
+ * What stands below that line. Pods are looked for in `namespace`; an empty name is all of them. `history` may have
+ * another cause than missing nodes, with its own remedy.
  */
 export async function noQuorumDetails(
   client: Client,
   namespace: string,
-  isExplained = false,
+  history: HistoryAnswer = { findings: [] },
 ): Promise<readonly string[]> {
   const missing = await missingMachines(client)
   const leased = await explained(client, (world) => leasedPods(world.surveying([namespace])))
   return [
     ...(missing.length === 0 ? [] : [`It does not reach ${listed(missing)}.`]),
-    noQuorumEffect,
+    isForked(history) ? forkEffect : noQuorumEffect,
     ...(leased.length === 0 ? [] : [`These stop unless their own node reaches a quorum: ${listed(leased)}.`]),
-    ...(isExplained ? [] : noQuorumRemedies),
+    ...(explainsQuorum(history) ? [] : noQuorumRemedies),
   ].map((line) => plainLine(`  ${line}`))
 }

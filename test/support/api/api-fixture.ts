@@ -10,6 +10,7 @@ import type { Duplex } from 'node:stream'
 import { connect as connectTls } from 'node:tls'
 import type { TLSSocket } from 'node:tls'
 import { createApiServer } from '../../../node/apiserver/api-server.ts'
+import type { CatchUp } from '../../../node/apiserver/team/revocation-check.ts'
 import type { ApiServer, ApiServerDeps } from '../../../node/apiserver/api-server.ts'
 import { bootstrapCluster } from '../../../node/apiserver/bootstrap.ts'
 import type { KubeletConnections, KubeletEndpoint } from '../../../node/apiserver/kubelets/kubelet-connection.ts'
@@ -70,6 +71,8 @@ export class ApiFixture {
   release: Release = newestRelease
   /** The agreed feature level; above all that there are unless a test says otherwise. */
   featureLevel = Number.POSITIVE_INFINITY
+  /** Set while this peer knows that it was set back. */
+  catchUp: CatchUp | undefined
   /** Works that nobody does. */
   readonly idleWorks = new Set<string>()
   /** The other full peers, each with the way to its API. */
@@ -89,7 +92,8 @@ export class ApiFixture {
     const dataKey = Buffer.alloc(32, 7)
     this.server = createApiServer({
       judgePerson: () => undefined,
-      isSetBack: () => false,
+      isSetBack: () => this.catchUp !== undefined,
+      catchUp: () => this.catchUp ?? { node: name, absent: [] },
       peerCredentials: undefined,
       features: apiFeatures,
       store: revealing(this.agreed.store, () => dataKey), agreed: concealing(this.agreed, () => dataKey), resources, clock: systemClock(), random: seededRandom(7), ids: testIds,

@@ -26,7 +26,8 @@ describe('apiserver / team / revocation check', () => {
     isSetBack = false
     const storage = new Storage({ store: agreed.store, agreed, clock })
     const records = new CredentialRecords(storage, clock)
-    check = new RevocationCheck({ storage, clock, logger: silentLogger, isSetBack: () => isSetBack }, records)
+    const catchUp = () => ({ node: 'ant', absent: ['bee'] })
+    check = new RevocationCheck({ storage, clock, logger: silentLogger, isSetBack: () => isSetBack, catchUp }, records)
     // The others have revoked it, which this peer learns when it catches up.
     const barrier = agreed.barrier.bind(agreed)
     agreed.barrier = () => records.revoke(lostId, false).then(barrier)
@@ -64,7 +65,7 @@ describe('apiserver / team / revocation check', () => {
   it('refuses while it knows that it was set back and cannot catch up', async () => {
     isSetBack = true
     agreed.hasMajority = false
-    await rejects(check.refusalOf(admin(ownId)), { code: 503, message: /set back to a snapshot/ })
+    await rejects(check.refusalOf(admin(ownId)), { code: 503, message: /^ant was set back .*\. Start bee, / })
     agreed.hasMajority = true
     equal(await check.refusalOf(admin(ownId)), undefined)
   })

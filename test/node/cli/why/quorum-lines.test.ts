@@ -1,5 +1,6 @@
 // What `shoal why` and the API say without a quorum, and that they say nothing of an election.
 import { deepEqual, doesNotMatch, equal, match } from 'node:assert/strict'
+import { broken, reported } from '../../../../node/base/findings/finding.ts'
 import { Freshness } from '../../../../node/cli/why/freshness.ts'
 import { dashboardToken } from '../../../../node/control/dashboard-access.ts'
 import { pod, SmallCluster } from './small-cluster.ts'
@@ -30,6 +31,10 @@ describe('cli / why / without a quorum', function () {
   beforeEach(() => {
     cluster.api.agreed.loss = { forMs: 41_000, lastContactAgoMs: 42_000 }
   })
+  afterEach(() => {
+    cluster.api.catchUp = undefined
+    cluster.api.routes = {}
+  })
   after(() => {
     cluster.api.agreed.hasMajority = true
     return cluster.stop()
@@ -44,6 +49,21 @@ describe('cli / why / without a quorum', function () {
       match(text, /These stop unless .*: shop\/db-0 on n1\.$/m)
       doesNotMatch(text, /is in trouble|It is Ready/)
     }
+  })
+
+  it('on a node that was set back, it says so and names the node to start', async () => {
+    cluster.api.catchUp = { node: 'ant', absent: ['bee'] }
+    for (const args of [[], ['namespace/shop'], ['--json']]) {
+      const { status, out } = await cluster.why(...args)
+      equal(status, 0)
+      match(out.join('\n'), /ant was set back to a snapshot[^]*Start bee, /)
+    }
+  })
+
+  it('during a fork, it says that only this side takes no writes', async () => {
+    const findings = [reported([], broken('history-forked', 'the history has forked'))]
+    cluster.api.routes = { 'GET /history': async () => ({ findings, nodes: [] }), 'GET /fork': async () => ({}) }
+    match((await cluster.why()).out.join('\n'), /changed on its side of the fork.*still accepts writes/)
   })
 
   it('--json has it as a finding', async () => {
