@@ -59,6 +59,8 @@ export interface VolumeRollback {
   readonly noticedAt: string
   readonly copy: string
   readonly copiedAt: string
+  /** Earlier rollbacks that still count, the earliest first. */
+  readonly earlier?: readonly VolumeRollback[]
 }
 
 /** One volume of a claim. */

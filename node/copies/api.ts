@@ -35,6 +35,7 @@ export {
   placeSecretOf,
 } from './model/names.ts'
 export {
+  copiesBeforeRollbacks,
   copyBeforeRollback,
   isRollbackOpen,
   isUnknownTime,
@@ -42,6 +43,7 @@ export {
   rollbackAccepted,
   withTime,
 } from './model/rollback.ts'
+export { straysAnnotation } from './model/strays.ts'
 export { portableFormat, recordAnnotation, recordOf, snapshotIn } from './model/record.ts'
 export {
   discarding,

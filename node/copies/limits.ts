@@ -84,6 +84,8 @@ export const avoidedMs = dayMs
 export const keptSourcesMs = 7 * dayMs
 /** So often holders are asked what they have, to remove what nobody needs. */
 export const sweepEveryMs = 60 * minuteMs
+/** The first wait after a holder did not answer. It doubles each time. */
+export const sweepRetryMs = 15_000
 
 /**
  * A holder takes no data that would leave less than this share of its disk free, or less than so many bytes on a large

@@ -3,7 +3,7 @@ import { about, waiting } from '../base/findings/finding.ts'
 import type { PersistentVolume, PersistentVolumeClaim } from '../objects/generated/core-v1.ts'
 import { homeOf } from '../objects/volumes/matching.ts'
 import { isSetAside, isSetAsideByRestore } from '../objects/volumes/set-aside.ts'
-import { ageWords, progressOf, setAsideAt, setAsideOf } from '../copies/api.ts'
+import { ageWords, copiesBeforeRollbacks, progressOf, setAsideAt, setAsideOf, sourcesOf } from '../copies/api.ts'
 import { subjectOf } from './answer.ts'
 import type { Answer, Cause } from './answer.ts'
 import { whyAny } from './deletion.ts'
@@ -39,6 +39,18 @@ function causeOf(volume: PersistentVolume, world: World): Cause {
   return { ...waiting('volume-set-aside', what, `${save}. ${discard}`), figures }
 }
 
+/** The copies from before the rollbacks of a set-aside volume, but for the rollback that `present` has undone. */
+function unrecoveredLines(aside: PersistentVolume, present: PersistentVolume, nowMs: number): readonly string[] {
+  const { namespace, name } = aside.spec?.claimRef ?? {}
+  const undone = sourcesOf(present)[0]?.setBackAt
+  return copiesBeforeRollbacks(aside, nowMs)
+    .filter(({ setBackAt }) => setBackAt !== undone)
+    .map(({ id, at }) => {
+      const command = `shoal volume recover ${namespace}/${name} --from ${id}`
+      return `Its copy of ${at} has other data, which it lost in a rollback: \`${command}\``
+    })
+}
+
 /** A cause for each volume that the claim has set aside. It also says if a copy took that volume's place. */
 export function setAsideCauses(claim: PersistentVolumeClaim, world: World): readonly Cause[] {
   // What the user has replaced on purpose is no problem. `shoal status` and `shoal volume list` show it.
@@ -50,7 +62,8 @@ export function setAsideCauses(claim: PersistentVolumeClaim, world: World): read
     const recovered = `It was recovered from a copy onto ${homeOf(volume)}, and lacks what was written on ${homeOf(aside)} after that copy`
     const progress = progressOf(claim)
     const outcome = progress?.state === 'done' ? [progress.message] : []
-    return { ...found, cause: `${recovered}. ${found.cause}`, figures: [...outcome, ...(found.figures ?? [])] }
+    const figures = [...outcome, ...(found.figures ?? []), ...unrecoveredLines(aside, volume, world.nowMs)]
+    return { ...found, cause: `${recovered}. ${found.cause}`, figures }
   })
 }
 

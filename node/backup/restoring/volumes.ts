@@ -17,6 +17,7 @@ import {
   isToBeFilled,
   placeholderFor,
   recordAnnotation,
+  straysAnnotation,
   requestAnnotation,
   requestsOf,
   restoringFrom,
@@ -60,6 +61,7 @@ function forOtherCluster(volume: JsonObject): JsonObject {
   const names = [
     assignmentAnnotation,
     recordAnnotation,
+    straysAnnotation,
     ...requestsOf(typed(volume)).map(({ by }) => requestAnnotation(by)),
   ]
   const had = names.filter((name) => valueIn(volume, 'metadata', 'annotations', name) !== undefined)

@@ -22,6 +22,8 @@ export const recordKinds = {
   kubeconfigs: 'kubeconfigs',
   invitations: 'invitations',
   removals: 'removals of nodes',
+  copyKeys: 'keys of volume copies',
+  sparedCopies: 'copies from before a rollback',
 } as const
 
 /** The nodes that share one history. */

@@ -59,5 +59,17 @@ export function followUpLines({ sides }: ForkView, kept: ForkSide): readonly str
     ...found(others, 'persistentvolumes').map(
       (volumes) => `The data of these volumes stays in the folder \`volumes\` of their node: ${volumes}.`,
     ),
+    ...found(others, recordKinds.copyKeys).map(
+      (keys) =>
+        'The copies that only the other side has made of these volumes lose their key, and are deleted after three ' +
+        `days: ${keys}. If you need their data, keep that side. Or first save each key with \`kubectl --server ` +
+        'https://ADDRESS:6443 -n kube-system get secret NAME -o yaml`, and the folder `copies` of a node that has ' +
+        'them: restic can read it.',
+    ),
+    ...found(others, recordKinds.sparedCopies).map(
+      (copies) =>
+        `These copies have data that a volume lost in a rollback: ${copies}. Note their names, since \`shoal why\` ` +
+        'may name only a newer one. If they keep their key, `shoal volume copies` lists them after the next copy.',
+    ),
   ].map(plainLine)
 }

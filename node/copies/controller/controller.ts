@@ -23,7 +23,7 @@ import { claimOfKey, keyClaimAnnotation } from '../model/lineage.ts'
 import { bucketHolder, copiesNamespace, keyField, keySecretName, keySecretType, placeSecretOf } from '../model/names.ts'
 import { recordOf } from '../model/record.ts'
 import { hasCompressingRestic, hasOldRestic } from '../../programs/model/versions.ts'
-import { sweepEveryMs } from '../limits.ts'
+import { sweepEveryMs, sweepRetryMs } from '../limits.ts'
 import { planAssignment } from './plan.ts'
 import { keyClusterAnnotation, keyFinalizer, keyVolumeAnnotation, type SweepView } from './sweep-plan.ts'
 import { Sweeper, type SweeperDeps } from './sweeper.ts'
@@ -55,6 +55,9 @@ const fitnessOf = (node: Node | undefined): string =>
 /** What the sweep asks of a volume. */
 const repositoryNames = (volume: PersistentVolume): readonly string[] =>
   recordOf(volume).repositories.map(({ name }) => name)
+
+/** A record that went back in time begins repositories anew, beside those that it has forgotten. */
+const sweptParts = (volume: PersistentVolume): string => [...repositoryNames(volume), recordOf(volume).dropped].join()
 
 /**
  * Of how many other volumes a peer holds copies. It is counted when it is first asked, which for most volumes is never.
@@ -108,6 +111,7 @@ export const copiesController =
       nowMs: clock.wallMs(),
     })
     const sweeper = new Sweeper({ ...parts, client, clock, view })
+    let retryMs = sweepRetryMs
 
     function watch(sink: KeySink): () => void {
       const add = (volume: PersistentVolume): void => sink.add(volume.metadata.name ?? '')
@@ -120,9 +124,8 @@ export const copiesController =
         volumes.onChange(({ kind, object, previous }) => {
           add(object)
           if (isToBeFilled(object) || (previous !== undefined && isToBeFilled(previous))) addAssigned()
-          const isDropped =
-            previous !== undefined && repositoryNames(previous).some((name) => !repositoryNames(object).includes(name))
-          if (kind === 'deleted' || isDropped) sink.add(sweepKey)
+          const isChanged = previous !== undefined && sweptParts(previous) !== sweptParts(object)
+          if (kind === 'deleted' || isChanged) sink.add(sweepKey)
         }),
         claims.onChange(({ object, previous }) => {
           for (const claim of [object, previous])
@@ -135,7 +138,11 @@ export const copiesController =
             .forEach(add),
         ),
         nodes.onChange(({ kind, object, previous }) => {
-          if (kind === 'deleted' || fitnessOf(object) !== fitnessOf(previous)) addAssigned()
+          if (kind !== 'deleted' && fitnessOf(object) === fitnessOf(previous)) return
+          addAssigned()
+          if (!sweeper.missed.includes(object.metadata.name ?? '')) return
+          retryMs = sweepRetryMs
+          sink.add(sweepKey)
         }),
         secrets.onChange(({ kind, object }) => {
           if (object.metadata.namespace !== copiesNamespace) return
@@ -154,7 +161,10 @@ export const copiesController =
         .flatMap(receiversOf)
       const places = [...new Set([bucketHolder, ...receivers])].filter(hasPlace)
       await sweeper.sweep([...nodes.cache.list().map(({ metadata }) => metadata.name ?? ''), ...places], signal)
-      return { againAfterMs: sweepEveryMs }
+      const isComplete = sweeper.missed.length === 0
+      const againAfterMs = isComplete ? sweepEveryMs : retryMs
+      retryMs = isComplete ? sweepRetryMs : Math.min(2 * retryMs, sweepEveryMs)
+      return { againAfterMs }
     }
 
     /** An undo gives a claim a new uid, by which its next volume must find this key. */

@@ -7,6 +7,7 @@ import { stateOfUnused } from '../model/expiry.ts'
 import { isOfSameClaim, keyVolumeAnnotation } from '../model/lineage.ts'
 import { firstRoundOf, keyOfRepository, keyOfSecret, placeSecretOf } from '../model/names.ts'
 import { recordOf } from '../model/record.ts'
+import { isStray } from '../model/strays.ts'
 import { isKeptForUndo } from '../../objects/volumes/deleted.ts'
 
 export { keyVolumeAnnotation }
@@ -60,13 +61,13 @@ export interface Holding {
 
 /**
  * What becomes of a repository that a holder has. `foreign`: another cluster may write to it. `keyless`: nobody here
- * can read it.
+ * can read it. `stray`: the volume's node has to read it first.
  */
 export function verdictOn(
   { holder, repositories }: Holding,
   repository: string,
   view: SweepView,
-): 'keep' | 'remove' | 'foreign' | 'keyless' {
+): 'keep' | 'remove' | 'foreign' | 'keyless' | 'stray' {
   const key = keyOfRepository(repository)
   const secret = view.keys.find((one) => keyIn(one) === key)
   if (placeSecretOf(holder) !== undefined && secret?.metadata.annotations?.[keyClusterAnnotation] !== view.cluster)
@@ -75,6 +76,7 @@ export function verdictOn(
   if (view.volumes.flatMap(sourcesOf).some((copy) => copy.repository === repository)) return 'keep'
   const owner = view.volumes.find((volume) => assignmentOf(volume)?.key === key)
   if (owner === undefined) return stateOfKey(secret, view) === 'expired' ? 'remove' : 'keep'
+  if (isStray({ holder, repository }, recordOf(owner))) return 'stray'
   // The record names a repository from the end of the round on in which it was begun.
   const isNew = firstRoundOf(repository) > recordOf(owner).round
   const named = repositoriesOf(owner)

@@ -4,12 +4,15 @@ import { timestamp } from '../../base/clock.ts'
 import { ShoalError } from '../../base/errors.ts'
 import type { Logger } from '../../base/logger.ts'
 import { ifNotFound } from '../../client/errors.ts'
-import { secrets } from '../../client/resource-types.ts'
+import { persistentVolumes, secrets } from '../../client/resource-types.ts'
 import type { ControllerDeps } from '../../controllers/controller.ts'
 import type { Secret } from '../../objects/generated/core-v1.ts'
 import type { JsonObject } from '../../objects/json.ts'
+import { assignmentOf } from '../model/assignment.ts'
 import { keptUnusedMs, keyUnusedAnnotation } from '../model/expiry.ts'
 import { keyOfRepository } from '../model/names.ts'
+import { storedText } from '../model/stored.ts'
+import { type Location, straysAnnotation, straysOf } from '../model/strays.ts'
 import type { Holders } from '../holding/holders.ts'
 import { type Holding, keyFinalizer, keyIn, maySeed, stateOfKey, type SweepView, verdictOn } from './sweep-plan.ts'
 
@@ -24,15 +27,23 @@ export class Sweeper {
   readonly #deps: SweeperDeps
   /** Since when each repository has been seen without a key, which a restore may yet bring. On the boot clock. */
   readonly #keyless = new Map<string, number>()
+  #missed: readonly string[] = []
 
   constructor(deps: SweeperDeps) {
     this.#deps = deps
+  }
+
+  /** The holders that the last sweep did not reach. */
+  get missed(): readonly string[] {
+    return this.#missed
   }
 
   /** Sweeps these holders, which are all that there are. */
   async sweep(holders: readonly string[], signal: AbortSignal): Promise<void> {
     const { clock, view } = this.#deps
     const left = await Promise.all(holders.map((holder) => this.#sweepHolder(holder, signal)))
+    this.#missed = holders.filter((_, at) => left[at] === undefined)
+    await this.#reportStrays(holders.map((holder, at) => ({ holder, repositories: left[at] ?? [] })))
     for (const secret of view().keys) {
       const state = stateOfKey(secret, view())
       const isNeeded = left.some(
@@ -65,6 +76,28 @@ export class Sweeper {
       if (!(error instanceof ShoalError)) throw error
       logger.debug('a holder of copies was not swept', { holder, error })
       return undefined
+    }
+  }
+
+  async #reportStrays(holdings: readonly Holding[]): Promise<void> {
+    const view = this.#deps.view()
+    const found = holdings.flatMap((holding): readonly Location[] =>
+      holding.repositories
+        .filter((repository) => verdictOn(holding, repository, view) === 'stray')
+        .map((repository) => ({ holder: holding.holder, repository })),
+    )
+    for (const volume of view.volumes) {
+      const { name = '', uid, annotations } = volume.metadata
+      const strays = [
+        ...found.filter(({ repository }) => keyOfRepository(repository) === assignmentOf(volume)?.key),
+        ...straysOf(volume).filter(({ holder }) => this.#missed.includes(holder)),
+      ]
+      const text = strays.length === 0 ? null : storedText({ strays })
+      if (text === (annotations?.[straysAnnotation] ?? null)) continue
+      await this.#deps.client
+        .resource(persistentVolumes)
+        .patch(name, undefined, { metadata: { uid, annotations: { [straysAnnotation]: text } } })
+        .catch(ifNotFound(undefined))
     }
   }
 

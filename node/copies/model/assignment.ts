@@ -2,13 +2,13 @@
 // writes it on the PersistentVolume, which is all that a guest sees. Pure.
 import { isTrue, numberIn, objectIn, objectsIn, stringIn, stringsIn } from '../../objects/access.ts'
 import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
+import { assignmentAnnotation } from '../../objects/volumes/copy-names.ts'
 import { isKeyId } from './names.ts'
 import { type CopyRequest, requestIn } from './requests.ts'
 import type { CopyHook, WrittenSettings } from './settings.ts'
 import { storedIn, unlessEmpty } from './stored.ts'
 
-/** On a PersistentVolume. */
-export const assignmentAnnotation = 'shoal.dev/copy-assignment'
+export { assignmentAnnotation }
 
 /** The copies that a volume is to have. */
 export interface CopyAssignment {

@@ -1,4 +1,5 @@
 // The names of what copies are made of: holders, keys and repositories. Pure.
+import { keySecretPrefix } from '../../objects/volumes/copy-names.ts'
 
 /** The namespace of the Secrets that are named here. */
 export const copiesNamespace = 'kube-system'
@@ -23,8 +24,6 @@ export const holderWords = (holder: string): string => (placeSecretOf(holder) ==
 export const keySecretType = 'shoal.dev/volume-key'
 /** Their one field: the password of the volume's restic repositories. */
 export const keyField = 'password'
-
-const keySecretPrefix = 'volume-key-'
 
 /** The name of the Secret of a key, by the key's id. */
 export const keySecretName = (key: string): string => keySecretPrefix + key

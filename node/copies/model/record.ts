@@ -6,13 +6,13 @@ import { isTrue, numberIn, objectIn, objectsIn, stringIn, stringsIn } from '../.
 import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
 import type { Json } from '../../objects/json.ts'
 import { timeMs } from '../../objects/times.ts'
+import { recordAnnotation } from '../../objects/volumes/copy-names.ts'
 import { isRepositoryName } from './names.ts'
 import { storedIn, unlessEmpty } from './stored.ts'
 import { type Traffic, trafficIn } from './traffic.ts'
 import { trialIn } from './trial.ts'
 
-/** On a PersistentVolume. */
-export const recordAnnotation = 'shoal.dev/copy-record'
+export { recordAnnotation }
 
 /** A restic snapshot that is complete on its holder's disk, and was checked. */
 export interface Snapshot {
@@ -99,6 +99,9 @@ export interface CopyRecord {
   readonly marked?: number | undefined
   /** The instant of that round. The sides of a fork use the same numbers for different rounds. */
   readonly markedAt?: string | undefined
+  /** The latest repositories that may be removed (strays.ts), and the round since which the record lists them. */
+  readonly dropped?: readonly string[] | undefined
+  readonly droppedSince?: number | undefined
   readonly repositories: readonly Repository[]
   readonly failures: readonly CopyFailure[]
 }
@@ -164,10 +167,13 @@ function failureIn(value: Json): CopyFailure {
 /** The record of a volume; an empty one before its first round. */
 export function recordOf(volume: PersistentVolume): CopyRecord {
   const value = objectIn(storedIn(volume, recordAnnotation))
+  const dropped = stringsIn(value, 'dropped')
   return {
     round: numberIn(value, 'round') ?? 0,
     marked: numberIn(value, 'marked'),
     markedAt: unlessEmpty(stringIn(value, 'markedAt')),
+    dropped: dropped.length === 0 ? undefined : dropped,
+    droppedSince: numberIn(value, 'droppedSince'),
     repositories: objectsIn(value, 'repositories')
       .map(repositoryIn)
       .filter(({ name }) => isRepositoryName(name)),

@@ -34,8 +34,8 @@ export function inheritedSparedCopies(volume: PersistentVolume, nowMs: number): 
   return sources.filter((copy) => instantOf(copy) !== filledFrom && isSpared(copy, volume, nowMs))
 }
 
-/** The last copy from before the volume was set back; undefined if no rollback counts. */
-export function copyBeforeRollback(volume: PersistentVolume, nowMs: number): Copy | undefined {
+/** The last copy from before each rollback that counts, the earliest rollback first. */
+export function copiesBeforeRollbacks(volume: PersistentVolume, nowMs: number): readonly Copy[] {
   const spared = repositoriesOf(volume).flatMap(({ holder, name, snapshots, damage }) =>
     snapshots
       .filter((snapshot) => isSpared(snapshot, volume, nowMs))
@@ -43,8 +43,15 @@ export function copyBeforeRollback(volume: PersistentVolume, nowMs: number): Cop
   )
   const isPoor = ({ isPartial, damage }: Copy): number => Number(isPartial === true || damage !== undefined)
   const newestFirst = [...spared.sort((a, b) => b.round - a.round), ...inheritedSparedCopies(volume, nowMs)]
-  return newestFirst.sort((a, b) => isPoor(a) - isPoor(b))[0]
+  const bestFirst = newestFirst.sort((a, b) => isPoor(a) - isPoor(b))
+  return [...Map.groupBy(bestFirst, ({ setBackAt = '' }) => setBackAt)]
+    .sort(([a], [b]) => a.localeCompare(b))
+    .flatMap(([, copies]) => copies.slice(0, 1))
 }
+
+/** The last copy from before the volume was last set back; undefined if no rollback counts. */
+export const copyBeforeRollback = (volume: PersistentVolume, nowMs: number): Copy | undefined =>
+  copiesBeforeRollbacks(volume, nowMs).at(-1)
 
 /** So many times are remembered of the copies of a volume, and of the backups of a cluster. */
 export const rememberedTimes = 32

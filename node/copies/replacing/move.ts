@@ -114,7 +114,9 @@ function inheriting({ volume, progress }: Attempt, successor: PersistentVolume):
   const sources = sourcesOf(successor)
   const all = instantsOf(volume).flatMap(({ copies }) => copies)
   const elsewhere = all.filter(({ holder }) => holder !== progress.place).slice(0, inheritedMost)
-  const beforeRollback = all.filter(({ setBackAt }) => setBackAt !== undefined).slice(0, inheritedMost)
+  const spared = all.filter(({ setBackAt }) => setBackAt !== undefined)
+  const ofRollbacks = [...Map.groupBy(spared, ({ setBackAt }) => setBackAt).values()]
+  const beforeRollback = ofRollbacks.flatMap((copies) => copies.slice(0, inheritedMost))
   const inherited = new Set([...elsewhere, ...beforeRollback])
   if (sources.length > 1 || inherited.size === 0) return undefined
   return {

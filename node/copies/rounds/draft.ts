@@ -15,6 +15,7 @@ import {
 } from '../model/record.ts'
 import { isSpared } from '../model/rollback.ts'
 import { storedText } from '../model/stored.ts'
+import { locationText, withDropped } from '../model/strays.ts'
 import { withTraffic } from '../model/traffic.ts'
 import { holderFull, notCopied, resticFailed } from '../errors.ts'
 import { reasonChars } from '../limits.ts'
@@ -43,11 +44,11 @@ export class Draft {
     this.#deps = deps
     this.#order = order
     const { volume } = order
-    const { round, marked, markedAt, failures } = recordOf(volume)
+    const { round, marked, markedAt, dropped, droppedSince = round + 1, failures } = recordOf(volume)
     const released = (one: Snapshot): Snapshot =>
       one.setBackAt === undefined || isSpared(one, volume, deps.clock.wallMs()) ? one : { ...one, setBackAt: undefined }
     const repositories = repositoriesOf(volume).map((one) => ({ ...one, snapshots: one.snapshots.map(released) }))
-    this.#record = { round: round + 1, marked, markedAt, repositories, failures }
+    this.#record = { round: round + 1, marked, markedAt, dropped, droppedSince, repositories, failures }
     this.#ownRound = round + 1
   }
 
@@ -80,6 +81,15 @@ export class Draft {
     this.#record = { ...this.#record, marked, markedAt }
   }
 
+  /** Ends the reading of a stray. With copies it joins the record, but does not replace its holder's repository. */
+  settleStray(address: RepositoryAddress, isRead: boolean): void {
+    const stray = this.repository(address)
+    const others = this.#record.repositories.filter((one) => one !== stray)
+    const isKept = stray.snapshots.length > 0
+    const record = { ...this.#record, repositories: isKept ? [stray, ...others] : others }
+    this.#record = withDropped(record, isRead && !isKept ? [address] : [])
+  }
+
   /** Gives this round's number away, and takes the next. No copy of this round may be entered yet. */
   skipRound(): number {
     const { round } = this.#record
@@ -109,7 +119,7 @@ export class Draft {
     const inventory = await inventoryOf(destination)
     const snapshots = this.repository(destination).snapshots.filter(({ id }) => hasSnapshot(inventory, id))
     this.change(destination, { snapshots, damage: damage.slice(0, reasonChars) })
-    this.#order.learnt.delete(destination.repository)
+    this.#order.learnt.delete(locationText(destination))
     this.tell(
       'Warning',
       'CopyDamaged',
@@ -124,9 +134,8 @@ export class Draft {
       volume: {
         metadata: { name = '', uid },
       },
-      assignment,
     } = this.#order
-    const record = tidied(this.#record, assignment, clock.wallMs())
+    const record = this.#tidied(clock.wallMs())
     const text = storedText(record)
     if (text === this.#written) return
     const volumes = client.resource(persistentVolumes)
@@ -138,6 +147,19 @@ export class Draft {
     await volumes.patch(name, undefined, { metadata: { uid, annotations: { [recordAnnotation]: text } } })
     this.#record = record
     this.#written = text
+  }
+
+  /** A repository that this daemon has never examined leaves the record as a stray. */
+  #tidied(nowMs: number): CopyRecord {
+    const { assignment, learnt } = this.#order
+    const record = tidied(this.#record, assignment, nowMs)
+    const dropped = this.#record.repositories.flatMap(({ holder, name, damage }) => {
+      const location = { holder, repository: name }
+      const stays = record.repositories.some((one) => one.holder === holder && one.name === name)
+      const isKnown = damage !== undefined || learnt.get(locationText(location))?.examined !== undefined
+      return !stays && isKnown ? [location] : []
+    })
+    return withDropped(record, dropped)
   }
 
   /** Makes an event of the claim. */

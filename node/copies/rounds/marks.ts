@@ -2,6 +2,7 @@
 // data, and then disagrees with the record or with what holders have.
 import { readdir, readFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'
+import { timestamp } from '../../base/clock.ts'
 import { keep } from '../../kubelet/kept-file.ts'
 import { hasFolder } from '../../kubelet/volumes/kept/notes.ts'
 import { numberIn, objectsIn, stringIn, stringsIn } from '../../objects/access.ts'
@@ -28,7 +29,7 @@ interface Gap {
 
 /** The mark with one more instant. `isFirst`: since the daemon has started. */
 export function withInstant(mark: Mark, round: number, at: string, isFirst: boolean): Mark {
-  const from = mark.times.findLast((time) => time < at)
+  const from = mark.times.length === 0 ? timestamp(0) : mark.times.findLast((time) => time < at)
   // A clock that was corrected may put an instant into a gap.
   const earlier = (mark.gaps ?? []).filter((gap) => !isWithin(gap, at))
   const gaps = isFirst && from !== undefined ? [...earlier, { from, to: at }] : earlier

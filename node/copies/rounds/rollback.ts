@@ -4,10 +4,9 @@ import { timestamp } from '../../base/clock.ts'
 import { hostFolderOf } from '../../objects/volumes/host-folders.ts'
 import { resticFailed } from '../errors.ts'
 import { recordOf, type Snapshot } from '../model/record.ts'
-import { isUnknownTime, keptUntil } from '../model/rollback.ts'
+import { keptUntil } from '../model/rollback.ts'
 import type { Draft } from './draft.ts'
 import { lastInstantBefore, type Mark, readMark, withInstant, writeMark } from './marks.ts'
-import { thinned } from './thinning.ts'
 import type { Destination, RoundDeps, RoundOrder } from './types.ts'
 
 type Subject = Pick<RoundOrder, 'volume' | 'assignment'>
@@ -45,6 +44,7 @@ export class RollbackGuard {
   #mark: Mark | undefined
   #marking: Promise<boolean> | undefined
   #markedAt: string | undefined
+  #noticedAt: string | undefined
 
   constructor(deps: Pick<RoundDeps, 'clock' | 'volumesDirectory'>, order: RoundOrder, draft: Draft) {
     this.#deps = deps
@@ -56,15 +56,20 @@ export class RollbackGuard {
     return timestamp(this.#deps.clock.wallMs())
   }
 
+  /** One time for all that a round notices: the copies of one rollback are those with the same `setBackAt`. */
+  #noticed(): string {
+    return (this.#noticedAt ??= this.#now)
+  }
+
   /** Compares the mark with the record. It comes first in a round. */
   async begin(): Promise<void> {
     const mark = await markOf(this.#deps.volumesDirectory, this.#order)
     this.#mark = mark
     const isLost = lostBy(mark, this.#order)
     if (isLost === undefined) return
-    const setBackAt = this.#now
+    const setBackAt = this.#noticed()
     for (const { holder, name, snapshots } of this.#draft.record.repositories) {
-      const spared = snapshots.map((one) => (isLost(one) ? { ...one, setBackAt } : one))
+      const spared = snapshots.map((one) => (isLost(one) ? { ...one, setBackAt: one.setBackAt ?? setBackAt } : one))
       this.#draft.change({ holder, repository: name }, { snapshots: spared, knownUntil: undefined })
     }
     this.#draft.setMarked(undefined)
@@ -78,12 +83,12 @@ export class RollbackGuard {
     const names = (await files.list(repository, 'snapshots')).map(({ name }) => name)
     const isNew = (name: string): boolean =>
       learnt.examined?.has(name) !== true && !snapshots.some(({ id }) => name.startsWith(id))
-    const times = this.#mark?.times
+    const mark = this.#mark
     this.#draft.change(destination, { knownUntil })
-    if (times !== undefined && names.some(isNew)) {
+    if (mark !== undefined && names.some(isNew)) {
       try {
         const listed = (await restic.snapshots()).filter(({ id }) => !snapshots.some((one) => one.id === id))
-        const later = listed.filter(({ at }) => at > knownUntil && isUnknownTime(times, at))
+        const later = listed.filter(({ at }) => at > knownUntil && lastInstantBefore(mark, at) !== undefined)
         if (later.length > 0) await this.#adopt(destination, later, names)
       } catch (error) {
         // A damaged repository must be found as such, or it would never be replaced.
@@ -124,26 +129,31 @@ export class RollbackGuard {
     return latestOf(this.#now, ...snapshots.map(({ at }) => at))
   }
 
-  /** Enters snapshots that another life of this volume has made. That life may have pruned those of the record. */
+  /**
+   * Enters snapshots that another life of this volume has made. That life may have pruned those of the record. None is
+   * thinned out, since any may be the last one from before an earlier rollback.
+   */
   async #adopt(
     destination: Destination,
     later: readonly Pick<Snapshot, 'id' | 'at'>[],
     present: readonly string[],
   ): Promise<void> {
     const draft = this.#draft
-    const setBackAt = this.#now
+    const known = draft.record.repositories.flatMap(({ snapshots }) => snapshots.flatMap((one) => one.setBackAt ?? []))
     const { requests } = this.#order.assignment
     // A snapshot does not say whether it leaves files out.
     const isPartial = requests.some(({ to, exclude = [] }) => to === destination.holder && exclude.length > 0)
-    const found = later.map((one) => ({ ...one, round: 0, bytes: 0 })).sort((a, b) => a.at.localeCompare(b.at))
+    const found = later.toSorted((a, b) => a.at.localeCompare(b.at))
     const adopted: Snapshot[] = []
-    for (const one of thinned(found, { requests: [] }, true)) {
+    for (const one of found) {
+      // Another holder may have shown the same rollback before.
+      const setBackAt = known.sort().find((noticedAt) => noticedAt > one.at) ?? this.#noticed()
       const bytes = await destination.restic.sizeOf(one.id)
       adopted.push({ ...one, round: draft.skipRound(), bytes, setBackAt, isPartial: isPartial || undefined })
     }
     const left = draft.repository(destination).snapshots.filter(({ id }) => present.some((name) => name.startsWith(id)))
     draft.change(destination, { snapshots: [...left, ...adopted], knownUntil: found.at(-1)?.at })
-    this.#tell(setBackAt)
+    this.#tell(adopted.at(-1)?.setBackAt ?? this.#noticed())
   }
 
   #tell(setBackAt: string): void {

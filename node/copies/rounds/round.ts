@@ -5,6 +5,7 @@ import { stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { required } from '../../../protocol/base/assert.ts'
 import { timestamp, withTimeout } from '../../base/clock.ts'
+import { ShoalError } from '../../base/errors.ts'
 import { persistentVolumes } from '../../client/resource-types.ts'
 import type { Instant, LiveFolder } from '../../kubelet/volumes/instant/types.ts'
 import { hostFolderOf } from '../../objects/volumes/host-folders.ts'
@@ -14,6 +15,7 @@ import { copyWithData } from '../model/copies.ts'
 import { placeSecretOf, repositoryName } from '../model/names.ts'
 import { compressedFormat, portableFormat, type Snapshot } from '../model/record.ts'
 import { requestsOf, tagOf } from '../model/requests.ts'
+import { type Location, locationText, straysOf } from '../model/strays.ts'
 import { ifMissing } from '../../platform/failures.ts'
 import { copyDamaged, notCopied, resticFailed } from '../errors.ts'
 import { cutBackFromTries, hookTimeoutMs, slowReadMs } from '../limits.ts'
@@ -58,6 +60,7 @@ export class Round {
   async run(): Promise<void> {
     const draft = this.#draft
     await this.#guard.begin()
+    if (!this.#order.deliveries.some(isForMove)) await this.#examineOthers()
     const ready: Destination[] = []
     for (const delivery of this.#order.deliveries)
       await this.#trying([delivery], async () => void ready.push(await this.#inTurn(() => this.#prepare(delivery))))
@@ -78,6 +81,33 @@ export class Round {
       this.#name,
       draft.record.repositories.map(({ name }) => name),
     )
+  }
+
+  /** Looks for signs of a rollback in strays, and once in each repository that gets no more copies. */
+  async #examineOthers(): Promise<void> {
+    const { volume, assignment, learnt } = this.#order
+    const { repositories } = this.#draft.record
+    const inUse = receiversOf(assignment).map((holder) => currentAt(repositories, holder))
+    const retired = repositories
+      .filter((one) => one.damage === undefined && !inUse.includes(one))
+      .map(({ holder, name }) => ({ holder, repository: name }))
+      .filter((location) => learnt.get(locationText(location))?.examined === undefined)
+    for (const location of retired) await this.#examine(location)
+    for (const stray of straysOf(volume)) this.#draft.settleStray(stray, await this.#examine(stray))
+  }
+
+  /** Answers whether all that can be read there is known now. Otherwise the next round tries again. */
+  async #examine({ holder, repository }: Location): Promise<boolean> {
+    try {
+      await this.#inTurn(async () => this.#guard.examine(await this.#open({ holder, tags: [] }, repository)))
+      return true
+    } catch (error) {
+      this.#order.signal.throwIfAborted()
+      // No failure here may keep the volume from its copies.
+      const level = error instanceof ShoalError ? 'debug' : 'warn'
+      this.#deps.logger[level]('a repository was not examined', { holder, repository, error })
+      return copyDamaged.is(error)
+    }
   }
 
   /** The holder's repository, which is whole: the one that it has, or else a new one. */
@@ -163,8 +193,9 @@ export class Round {
 
   async #open(delivery: Delivery, repository: string): Promise<Destination> {
     const { learnt, signal } = this.#order
-    const known = learnt.get(repository) ?? {}
-    learnt.set(repository, known)
+    const location = locationText({ holder: delivery.holder, repository })
+    const known = learnt.get(location) ?? {}
+    learnt.set(location, known)
     const isBackground = !isForMove(delivery)
     const open = await this.#deps.repositories.open(
       this.#name,

@@ -59,7 +59,7 @@ export function cutBack(snapshots: readonly Snapshot[], needs: Needs): readonly 
     ...snapshots.slice(-keptLast),
     ...needed(snapshots.toReversed(), needs),
     beforeShrinking(snapshots),
-    snapshots.findLast(isBeforeRollback),
+    ...new Map(snapshots.filter(isBeforeRollback).map((one) => [one.setBackAt, one])).values(),
   ])
   const given = snapshots.filter((snapshot) => !kept.has(snapshot)).slice(0, cutBackSnapshots)
   return snapshots.filter((snapshot) => !given.includes(snapshot))

@@ -55,7 +55,7 @@ export interface RoundOrder {
   readonly volume: PersistentVolume
   readonly assignment: CopyAssignment
   readonly deliveries: readonly Delivery[]
-  /** By repository. */
+  /** By `locationText`. */
   readonly learnt: Map<string, Learnt>
   readonly signal: AbortSignal
   /** The volumes that share the instant, and their turns at running restic. */

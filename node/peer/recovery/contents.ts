@@ -3,6 +3,7 @@
 import { hash } from 'node:crypto'
 import { objectPrefix, removedPrefix } from '../../../protocol/state/rows.ts'
 import { type NamedItems, recordKinds } from '../../base/findings/history.ts'
+import { assignmentAnnotation, keySecretPrefix, recordAnnotation } from '../../objects/volumes/copy-names.ts'
 import { isJournaled } from '../../store/journal/entry.ts'
 import type { StateReader, StoredValue } from '../../store/types.ts'
 import { invitationsPrefix, isObject, type Json, parseObject, strings } from '../records.ts'
@@ -52,22 +53,41 @@ function writtenByPeople(kind: string, { status: _status, ...object }: Json): Js
   return { ...object, metadata: kind === 'persistentvolumes' ? metadata : { ...metadata, annotations } }
 }
 
-function objectItem({ key, value }: KeyAndValue): Item | undefined {
+/** What only a volume's annotations know of its copies. `claim` is its name for people. */
+function copyItems(metadata: Json, claim: string): readonly Item[] {
+  const stored = (name: string): Json => parseObject(Buffer.from(String(partOf(metadata, 'annotations')[name]))) ?? {}
+  const objects = (list: unknown): readonly Json[] => (Array.isArray(list) ? list.filter(isObject) : [])
+  const { key } = stored(assignmentAnnotation)
+  if (typeof key !== 'string') return []
+  const spared = objects(stored(recordAnnotation)['repositories'])
+    .flatMap(({ snapshots }) => objects(snapshots))
+    .filter(({ setBackAt }) => setBackAt !== undefined)
+    .sort((a, b) => Number(a['round']) - Number(b['round']))
+  const lastOfEach = [...new Map(spared.map((one) => [one['setBackAt'], one])).values()]
+  return [
+    [recordKinds.copyKeys, `${claim} (${keySecretPrefix}${key})`, ''],
+    ...lastOfEach.map(({ id }): Item => [recordKinds.sparedCopies, `${claim} (${String(id)})`, '']),
+  ]
+}
+
+function objectItems({ key, value }: KeyAndValue): readonly Item[] {
   const [group = '', resource = '', ...path] = key.slice(objectPrefix.length).split('/')
   const kind = group === 'core' ? resource : `${resource}.${group}`
   const name = path.map(decodeURIComponent).join('/')
   const object = kind === 'secrets' ? undefined : parseObject(value)
-  if (object === undefined) return [kind, name, digestOf(value)]
-  if (hasController(partOf(object, 'metadata'))) return undefined
+  // The key of a volume's copies is immutable, but each side encrypts it anew when it writes an annotation.
+  const isCopyKey = name.startsWith(`kube-system/${keySecretPrefix}`)
+  if (object === undefined) return [[kind, name, isCopyKey ? '' : digestOf(value)]]
+  if (hasController(partOf(object, 'metadata'))) return []
   const digest = digestOf(JSON.stringify(writtenByPeople(kind, object)))
   // The name of a volume says nothing, but it is that of its folder.
   const claim = kind === 'persistentvolumes' ? partOf(partOf(object, 'spec'), 'claimRef') : {}
   const claimName = strings([claim['namespace'], claim['name']]).join('/')
-  return [kind, claimName === '' ? name : `${name} (${claimName})`, digest]
+  if (claimName === '') return [[kind, name, digest]]
+  return [[kind, `${name} (${claimName})`, digest], ...copyItems(partOf(object, 'metadata'), claimName)]
 }
 
-function itemOf(row: KeyAndValue): Item | undefined {
-  if (isJournaled(row.key)) return objectItem(row)
+function recordItem(row: KeyAndValue): Item | undefined {
   const [prefix, kind] = recordPrefixes.find(([one]) => row.key.startsWith(one)) ?? []
   if (prefix === undefined || kind === undefined) return undefined
   const { name, user } = parseObject(row.value) ?? {}
@@ -92,8 +112,8 @@ export function contentsPage(
   const items: Item[] = []
   let bytes = 0
   for (const row of merged) {
-    const item = itemOf(row)
-    if (item !== undefined) items.push(item)
+    const found = isJournaled(row.key) ? objectItems(row) : [recordItem(row)]
+    items.push(...found.filter((item) => item !== undefined))
     bytes += row.value.length
     if (bytes >= page.bytes || items.length >= page.rows) return { items, next: row.key }
   }

@@ -1,9 +1,11 @@
 // What `why` says about data that needs a person: volumes that are set aside, or lie on a machine that is gone.
 import { deepEqual, doesNotMatch, match } from 'node:assert/strict'
+import { fillingFrom } from '../../../node/copies/api.ts'
 import { setAside } from '../../../node/objects/volumes/set-aside.ts'
 import { copiedAt } from '../../../node/objects/volumes/snapshots.ts'
 import { whyAll } from '../../../node/why/namespace.ts'
 import { whyPod } from '../../../node/why/pod.ts'
+import { copiedVolume, makeAssignment, makeRepository, makeSnapshot } from '../../support/copies/fixtures.ts'
 import { database, pod, type Stored, worldOf } from './availability/clusters.ts'
 
 const since = '2026-01-01T00:00:00Z'
@@ -44,6 +46,22 @@ describe('why / set aside', () => {
     }
     match(withVolumeOf(since), /recovered from a copy onto a, and lacks what was written/)
     doesNotMatch(withVolumeOf('2026-01-02T00:00:00Z'), /recovered from/)
+  })
+
+  it('after a recovery from one rollback, the claim still names the loss of another', () => {
+    const first = makeSnapshot(1, 0, { setBackAt: '2026-02-01T00:00:00Z' })
+    const second = makeSnapshot(2, 0, { setBackAt: '2026-02-02T00:00:00Z' })
+    const repository = makeRepository('b', [first, second])
+    const { metadata } = copiedVolume({ assignment: makeAssignment(), record: { repositories: [repository] } })
+    const old = { ...aside, metadata: { name: 'old', annotations: { ...metadata.annotations, [setAside]: since } } }
+    const annotations = { [copiedAt]: since, ...fillingFrom([{ ...second, holder: 'b', repository: repository.name }]) }
+    const filled = storage.map((one) => ({
+      ...one,
+      metadata: { ...one.metadata, creationTimestamp: since, annotations },
+      spec: { ...one.spec, claimRef: aside.spec.claimRef },
+    }))
+    const text = JSON.stringify(troubles([...filled, old]))
+    deepEqual([text.includes(`--from ${first.id}`), text.includes(`--from ${second.id}`)], [true, false])
   })
 
   it('it is named without its claim too, in the namespace of that', () => {

@@ -4,7 +4,7 @@ import type { PersistentVolume, PersistentVolumeClaim } from '../../../objects/g
 import { shortDuration, timeMs } from '../../../objects/times.ts'
 import { type Copy, ownCopiesOf, sourcesOf } from '../copies.ts'
 import { holderWords, keyOfRepository } from '../names.ts'
-import { copyBeforeRollback } from '../rollback.ts'
+import { copiesBeforeRollbacks } from '../rollback.ts'
 import { cutOffWarning, isUnfenced } from '../../../objects/volumes/fencing.ts'
 import { homeOf } from '../../../objects/volumes/matching.ts'
 import { isSetAside, setAside } from '../../../objects/volumes/set-aside.ts'
@@ -132,11 +132,9 @@ export function choiceWords(
   const [latest] = instantsOf(volume)
   const passedOver =
     latest?.isDamaged === true && latest.id !== instant.id ? [`The newer copy ${latest.id} may be damaged.`] : []
-  const spared = copyBeforeRollback(volume, nowMs)
-  const setBack =
-    spared === undefined || instant.copies.some(({ setBackAt }) => setBackAt !== undefined)
-      ? []
-      : [`The volume was set back, and this copy lacks data that the copy ${spared.id} of ${spared.at} has.`]
+  const setBack = copiesBeforeRollbacks(volume, nowMs)
+    .filter((spared) => !instant.copies.some(({ setBackAt }) => setBackAt === spared.setBackAt))
+    .map(({ id, at }) => `The volume was set back, and this copy lacks data that the copy ${id} of ${at} has.`)
   return [
     `The copy ${instant.id} was taken ${ageWords(instant.at, nowMs)} ago (${instant.at}), and is held by ${holdersWords(instant)}. The Pods go on without what was written since.`,
     ...(instant.isDamaged ? ['A check has found damage beside it, so it may not be readable.'] : []),

@@ -16,7 +16,11 @@ const fork: ForkView = {
       nodes: ['bee'],
       hasQuorum: false,
       newest: { node: 'bee', written: '2026-01-01T00:00:00Z' },
-      only: [{ kind: 'revocations', count: 1, names: ['3f9c'] }],
+      only: [
+        { kind: 'revocations', count: 1, names: ['3f9c'] },
+        { kind: 'keys of volume copies', count: 1, names: ['shop/db (volume-key-1)'] },
+        { kind: 'copies from before a rollback', count: 1, names: ['shop/files (f4ce)'] },
+      ],
     },
   ],
   changed: [{ kind: 'secrets', count: 1, names: ['shop/db'] }],
@@ -50,12 +54,14 @@ describe('cli / history / choosing a side', () => {
     match(out.join('\n'), /Only on ant .*\n {2}configmaps: shop\/a, shop\/b and 4998 more\n/)
     match(out.join('\n'), /but different:\n {2}secrets: shop\/db/)
     match(out.join('\n'), /revoked credentials become valid again: 3f9c/)
+    match(out.join('\n'), /deleted after three days: shop\/db \(volume-key-1\)\. .* first save each key .* can read it/)
+    match(out.join('\n'), /lost in a rollback: shop\/files \(f4ce\)/)
   })
 
   it('does not warn of the revocations of the side that is kept', async () => {
     const { out } = await command.ask('recover', '--keep', 'bee')
     match(out.join('\n'), /every write that only ant committed/)
-    doesNotMatch(out.join('\n'), /valid again/)
+    doesNotMatch(out.join('\n'), /valid again|are deleted|lost in a rollback/)
   })
 
   it('does nothing for a node of no side, or together with another way to recover', async () => {

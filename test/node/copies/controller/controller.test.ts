@@ -12,6 +12,7 @@ import { createClient } from '../../../../node/client/client.ts'
 import { persistentVolumeClaims, persistentVolumes } from '../../../../node/client/resource-types.ts'
 import { createControllers } from '../../../../node/controllers/manager.ts'
 import { copiesController } from '../../../../node/copies/controller/controller.ts'
+import { straysOf } from '../../../../node/copies/model/strays.ts'
 import { holderFailed } from '../../../../node/copies/errors.ts'
 import { FolderFiles } from '../../../../node/copies/repository/folder-files.ts'
 import type { PersistentVolume, Secret } from '../../../../node/objects/generated/core-v1.ts'
@@ -241,6 +242,16 @@ describe('copies / controller', () => {
     held.set('b', new Set([dropped, named, begun])).set(bucketHolder, new Set(['00000000000000ff-1-0']))
     await record({ repositories: [makeRepository('b', [makeSnapshot(5)], { name: named })] })
     deepEqual([held.get('b'), held.get(bucketHolder)?.size], [new Set([named, begun]), 1])
+  })
+
+  it('reports a repository that the record has forgotten, soon after its holder is back, and keeps it', async () => {
+    await annotateClaim({ 'shoal.dev/copies': '1' })
+    const [forgotten = '', named = ''] = [1, 3].map((round) => `${assignment().key}-${round}-0`)
+    held.delete('b')
+    await record({ droppedSince: 1, repositories: [makeRepository('b', [makeSnapshot(5)], { name: named })] })
+    held.set('b', new Set([forgotten]))
+    await pass(60_000)
+    deepEqual([straysOf(volume()), held.get('b')?.size], [[{ holder: 'b', repository: forgotten }], 1])
   })
 
   it('removes the repositories of a deleted volume after some days, and its key when every holder was swept', async () => {

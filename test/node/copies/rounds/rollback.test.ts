@@ -3,13 +3,18 @@ import { deepEqual, equal, match, ok, rejects } from 'node:assert/strict'
 import { cpSync, existsSync, mkdirSync, rmSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { timestamp } from '../../../../node/base/clock.ts'
+import { silentLogger } from '../../../../node/base/logger.ts'
 import { persistentVolumes } from '../../../../node/client/resource-types.ts'
+import { Sweeper } from '../../../../node/copies/controller/sweeper.ts'
 import { copyDamaged, holderFailed, holderFull, resticFailed } from '../../../../node/copies/errors.ts'
 import { cutBackFromTries, keptLast, pruneAtSnapshots } from '../../../../node/copies/limits.ts'
+import { assignmentAnnotation } from '../../../../node/copies/model/assignment.ts'
 import { ownCopiesOf } from '../../../../node/copies/model/copies.ts'
+import { keySecretName } from '../../../../node/copies/model/names.ts'
 import { recordAnnotation } from '../../../../node/copies/model/record.ts'
 import { choiceWords, instantsOf } from '../../../../node/copies/model/replacing/choices.ts'
 import {
+  copiesBeforeRollbacks,
   copyBeforeRollback,
   isRollbackOpen,
   isUnknownTime,
@@ -18,6 +23,7 @@ import {
   rollbackAccepted,
   withTime,
 } from '../../../../node/copies/model/rollback.ts'
+import { straysOf } from '../../../../node/copies/model/strays.ts'
 import { storedText } from '../../../../node/copies/model/stored.ts'
 import { Copier } from '../../../../node/copies/rounds/copier.ts'
 import { readMark, removeStaleMarks, writeMark } from '../../../../node/copies/rounds/marks.ts'
@@ -125,11 +131,107 @@ describe('copies / rounds / rollback', () => {
     })
   }
 
+  describe('with a repository that the record has forgotten', () => {
+    const away = holderFailed.make({ reason: 'b is gone' })
+
+    async function sweep(assigned: readonly string[]): Promise<void> {
+      await annotate({ [assignmentAnnotation]: storedText(makeAssignment({ holders: assigned })) })
+      const keys = [{ metadata: { name: keySecretName(testKey) } }]
+      const sweeper = new Sweeper({
+        client: bench.deps.client,
+        clock: bench.api.clock,
+        logger: silentLogger,
+        holders: async () => ({ filesOf: async (name) => (name === 'b' ? holders.b : holders.c) }),
+        view: () => ({ cluster: 'ours', keys, volumes: [bench.volume], nodes: [], nowMs: nowMs() }),
+      })
+      await sweeper.sweep(['b', 'c'], new AbortController().signal)
+    }
+
+    for (const holder of ['b', 'c']) {
+      for (const alone of [2, rememberedTimes + 3]) {
+        it(`gets its copies back after ${alone} rounds to ${holder}`, async () => {
+          const newer = await setBack('cluster')
+          const now = { holders: [holder] }
+          // The first round does not reach its holder, so the next begins a repository under another name.
+          await annotate({ [recordAnnotation]: storedText({ round: 1, droppedSince: 1 }) })
+          await rounds(alone, now)
+          const { repository } = bench.newest
+          await sweep([holder])
+          await rounds(1, { ...now, on: { 'b snapshots': away } })
+          await sweep([holder])
+          await rounds(many, now)
+          await sweep([holder])
+          deepEqual([copyBeforeRollback(bench.volume, nowMs())?.id, isStored(newer)], [newer, true])
+          deepEqual([bench.newest.repository, straysOf(bench.volume)], [repository, []])
+        })
+      }
+    }
+
+    it('tells it from one of the same name at another holder', async () => {
+      const newer = await setBack('cluster')
+      await rounds(1, { holders: ['c'] })
+      await sweep(['c'])
+      await rounds(1, { holders: ['c'] })
+      equal(copyBeforeRollback(bench.volume, nowMs())?.id, newer)
+    })
+
+    it('removes it only after it was found to have nothing new', async () => {
+      await rounds(1)
+      await annotate({ [recordAnnotation]: storedText({ round: 1, droppedSince: 1 }) })
+      await rounds(1)
+      await sweep(['b'])
+      equal((await holders.b.repositories()).length, 2)
+      await rounds(1)
+      await sweep(['b'])
+      deepEqual([await holders.b.repositories(), reasons()], [[bench.newest.repository], []])
+    })
+  })
+
+  it('finds the newer copies at a holder that was replaced meanwhile', async () => {
+    await rounds(1)
+    const newer = await setBack('cluster')
+    await rounds(1, { holders: ['c'] })
+    equal(copyBeforeRollback(bench.volume, nowMs())?.id, newer)
+  })
+
+  it('names the loss of each of two rollbacks', async () => {
+    await rounds(1)
+    const back = snapshot()
+    const lost: string[] = []
+    for (let time = 0; time < 2; time++) {
+      await rounds(2)
+      lost.push(bench.newest.id)
+      back.disk()
+    }
+    await rounds(many)
+    await rounds(cutBackFromTries + 3, { on: { 'b backup': holderFull.make({ reason: 'no room' }) } })
+    const [cause] = rollbackCauses(bench.volume, nowMs())
+    match(cause?.cause ?? '', /set back 2 times/)
+    match(cause?.remedy ?? '', new RegExp(`--from ${lost[0]}.*--from ${lost[1]}`))
+    const instant = instantsOf(bench.volume).find(({ id }) => id === lost[1])
+    ok(instant !== undefined)
+    match(choiceWords({ kind: 'copy', instant }, bench.volume, nowMs()).join(), new RegExp(`lacks data .* ${lost[0]}`))
+    await annotate({ [rollbackAccepted]: /accepted=([^`]+)/.exec(cause?.remedy ?? '')?.[1] ?? '' })
+    deepEqual(rollbackCauses(bench.volume, nowMs()), [])
+  })
+
+  it('counts a rollback once that two holders show at different times', async () => {
+    const both = { holders: ['b', 'c'] }
+    await rounds(1, both)
+    const back = snapshot()
+    await rounds(2, both)
+    await back.cluster()
+    await rounds(1, { ...both, on: { 'c snapshots': holderFailed.make({ reason: 'c is gone' }) } })
+    await rounds(1, both)
+    deepEqual([spared().length, copiesBeforeRollbacks(bench.volume, nowMs()).length], [4, 1])
+  })
+
   it('takes no copies that the other history has pruned for damage, and drops none that are left', async () => {
     await rounds(1)
     const newer = await setBack('cluster', many)
+    const left = (await holders.b.list(`${testKey}-1-0`, 'snapshots')).length
     await rounds(1)
-    deepEqual([reasons(), spared().length, spared()[0]], [['VolumeSetBack'], keptLast, newer])
+    deepEqual([reasons(), spared().length, spared()[0]], [['VolumeSetBack'], left, newer])
     ok(ownCopiesOf(bench.volume).every(({ id }) => isStored(id)))
   })
 

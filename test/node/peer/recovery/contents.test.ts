@@ -65,6 +65,28 @@ describe('peer / recovery / contents', () => {
     deepEqual(compared(side('a'), side('b')), { only: [[], []], changed: [] })
   })
 
+  it('names the keys of copies and the copies from before a rollback that only one side has', () => {
+    const snapshots = [1, 2, 3, 4].map((round) => ({ id: `c${round}`, round, setBackAt: ['a', 'a', 'b'][round - 1] }))
+    const volume = (key: string, repositories: object[]): State => ({
+      '/registry/core/secrets/kube-system/volume-key-k1': { encrypted: key },
+      '/registry/core/persistentvolumes/pvc-1': {
+        metadata: {
+          annotations: {
+            'shoal.dev/copy-assignment': JSON.stringify({ key }),
+            'shoal.dev/copy-record': JSON.stringify({ repositories }),
+          },
+        },
+        spec: { claimRef: { namespace: 'shop', name: 'db' } },
+      },
+    })
+    const { only, changed } = compared(volume('k1', []), volume('k2', [{ snapshots }]))
+    deepEqual(changed, [])
+    deepEqual(
+      only[1]?.map(({ names }) => names),
+      [['shop/db (volume-key-k2)'], ['shop/db (c2)', 'shop/db (c3)']],
+    )
+  })
+
   it('names a Secret and a kubeconfig, and gives nothing of their content', () => {
     const side = (password: string): State => ({
       '/registry/core/secrets/shop/db': { data: { password } },
