@@ -89,6 +89,8 @@ export interface Verb<Arguments = readonly string[], Values = object> {
   readonly changes?: boolean | ((flags: Values) => boolean)
   /** It deletes something, so it asks which of two clusters is meant. Verbs with `yesFlag` or --peer do so anyway. */
   readonly destroys?: boolean
+  /** It deletes data, and no script of 0.3.0 has a target to keep. So a script must say which of two it means. */
+  readonly neverGuesses?: true
   /** Whether this run uses no cluster, so that none is selected. */
   readonly isOffline?: (args: Arguments, flags: Values) => boolean
   /** Takes the daemon's options as flags, too. */

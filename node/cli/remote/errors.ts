@@ -12,7 +12,7 @@ export const noCluster = defineError<Record<string, never>>({
 export const clusterNotChosen = defineError<{ readonly flags: readonly string[] }>({
   code: 'SHOAL_CLUSTER_NOT_CHOSEN',
   message: ({ flags }) => `no cluster was chosen: pass ${flags.join(' or ')}`,
-  remedy: 'Nothing was changed. Run the command again, and type 1 or 2, or pass one of the flags.',
+  remedy: 'Nothing was changed. Run the command again with one of the flags.',
   exitStatus: 2,
 })
 

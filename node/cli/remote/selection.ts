@@ -131,6 +131,14 @@ async function askWhich({ err }: CliContext, candidates: readonly Candidate[]): 
   }
 }
 
+/** A mistyped KUBECONFIG would send a change to the local cluster in silence. */
+function warnOfMissingKubeconfig(context: CliContext, directory: string): void {
+  const listed = listedKubeconfigs(context)
+  if (listed.length === 0 || listed.some((file) => existsSync(file))) return
+  if (yardRuns(context.home) || hasOwnDaemon(directory))
+    context.err(`warning: using the local cluster, because KUBECONFIG names no file that exists: ${listed.join(':')}`)
+}
+
 /** Returns the flags for this run of the verb, with one more if they leave a choice between two clusters. */
 export async function selectCluster(
   context: CliContext,
@@ -146,7 +154,10 @@ export async function selectCluster(
     (flags.home !== undefined && !usesApi)
   if (isNamed) return flags
   const choice = await findChoice(context, !usesApi, directory)
-  if (choice === undefined) return flags
+  if (choice === undefined) {
+    if (!usesApi && changesCluster(verb, flags)) warnOfMissingKubeconfig(context, directory)
+    return flags
+  }
   const { local, remote } = choice
   const former = usesApi ? remote : local
   const ruled = flags.home !== undefined && local.flag[0] !== 'dataDir' ? local : choice.first
@@ -155,6 +166,7 @@ export async function selectCluster(
   if (usesApi && local.ca === undefined) return using(remote)
 
   const isPerson = isTyped(context, flags)
+  if (!isPerson && verb.neverGuesses === true) throw clusterNotChosen.make({ flags: [remote, local].map(flagText) })
   const selected = isPerson ? ruled : former
   const other = selected === local ? remote : local
   const destroys = !usesApi || verb.destroys === true || verb.flags.includes(yesFlag)

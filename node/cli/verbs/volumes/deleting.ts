@@ -96,6 +96,7 @@ export const volumeDeleteVerb = defineVerb({
   summary: 'delete volumes that no container uses, with their data',
   details: 'If a service still mounts the volume, the next `shoal deploy` creates an empty one.',
   changes: true,
+  neverGuesses: true,
   flags: [yesFlag, ...clusterFlags],
   examples: ['shoal volume delete shop/old-uploads'],
   run: usingClient((call) => deleteVolumes(call)),

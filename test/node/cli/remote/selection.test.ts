@@ -101,8 +101,21 @@ describe('cli / remote / selection', () => {
     await assertNoChoice()
     await startYard()
     await assertNoChoice()
+  })
+
+  it('warns before a change goes to the local cluster because KUBECONFIG names a missing file', async () => {
+    await startYard()
     listed = join(command.directory, 'not-written-yet')
-    await assertNoChoice()
+    for (const name of ['deploy', 'status', 'kubeconfig']) deepEqual([await select(name), said], [{}, []], name)
+    deepEqual(await select('volume purge'), {})
+    match(said.join(), /^warning: using the local cluster, because KUBECONFIG names no file/)
+  })
+
+  it('a script must name one of two clusters to delete a volume', async () => {
+    await startYard()
+    exportKubeconfig(far)
+    await rejects(select('volume delete', undefined, { yes: true }), /no cluster was chosen: pass --context/)
+    deepEqual(await select('volume delete', undefined, { context: 'far' }), { context: 'far' })
   })
 
   it('`shoal up` comes before ~/.kube/config, as it always has', async () => {
