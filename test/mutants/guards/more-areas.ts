@@ -87,6 +87,13 @@ export const moreAreas: readonly Area[] = [
   },
   { name: 'selection', sources: ['node/cli/remote/selection.ts'], tests: ['test/node/cli/remote/selection.test.ts'] },
   {
+    name: 'unique-pods',
+    sources: ['node/{objects/unique-pods,kubelet/unique/fence}.ts'],
+    tests: ['test/node/{objects/unique-pods,kubelet/unique/fence}.test.ts'],
+  },
+  { name: 'pins', sources: ['node/backup/restoring/pins.ts'], tests: ['test/node/backup/restoring/pins.test.ts'] },
+  { name: 'risks', sources: ['node/objects/team/risks.ts'], tests: ['test/node/objects/team/risks.test.ts'] },
+  {
     name: 'forks',
     sources: ['node/control/history/fork-guard.ts'],
     tests: ['test/node/control/history/fork-guard.test.ts'],

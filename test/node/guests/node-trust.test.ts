@@ -19,6 +19,7 @@ describe('guests / trust in Nodes', () => {
       putJson(peerKeyOf(peer), { peer, name: 'shop', role }),
       putJson(nameKeyOf('shop'), peer),
     ]
+    deepEqual(after(putJson(nameKeyOf('shop'), 'nobody')), [false, false])
     deepEqual(after(...joins('one', 'guest')), [true, false])
     deepEqual(after({ kind: 'delete', key: nameKeyOf('shop') }), [true, false])
     deepEqual(after(...joins('two', 'follower')), [true, false])

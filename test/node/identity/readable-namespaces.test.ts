@@ -13,7 +13,12 @@ const binding = (role: string, name: string): JsonObject => ({
 })
 
 const roles: { readonly [name: string]: JsonObject } = {
-  view: { rules: [{ verbs: ['get', 'list', 'watch'], apiGroups: [''], resources: ['pods'] }] },
+  view: {
+    rules: [
+      { verbs: ['create'], apiGroups: [''], resources: ['events'] },
+      { verbs: ['get', 'list', 'watch'], apiGroups: [''], resources: ['pods'] },
+    ],
+  },
   writer: { rules: [{ verbs: ['create'], apiGroups: [''], resources: ['configmaps'] }] },
   discovery: { rules: [{ verbs: ['get', 'list'], nonResourceURLs: ['/api'] }] },
 }

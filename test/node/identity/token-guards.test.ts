@@ -50,6 +50,13 @@ describe('identity / token guards', () => {
     (await tokens.verify(`${unsigned(claims)}.${signToken(key.privateKey, unsigned(claims))}`, [tokenIssuer]))?.user
   const boundTo = (fields: object): object => ({ 'kubernetes.io': { ...account, ...fields } })
 
+  it("takes a session's extra fields only if all are lists of texts", () => {
+    const extraOf = (extra: object) =>
+      sessionUser(sessionClaims({ ...ann, extra: JSON.parse(JSON.stringify(extra)) }))?.extra
+    equal(extraOf({ a: ['x'] })?.['a']?.[0], 'x')
+    equal(extraOf({ a: ['x'], b: 7 }), undefined)
+  })
+
   it('reads as its own only complete tokens of an account or a session', () => {
     for (const claims of [{}, { aud: 'one' }, { ...sessionClaims(ann), exp: sessionMostSeconds }])
       ok(readUnsigned(unsigned(claims)))
@@ -65,6 +72,7 @@ describe('identity / token guards', () => {
       { aud: [] },
       { aud: [''] },
       { aud: [7] },
+      { aud: ['one', ''] },
       { sub: 'admin' },
       ...ofSessions,
       boundTo({ namespace: ['team'] }),

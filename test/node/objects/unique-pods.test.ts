@@ -1,7 +1,7 @@
 // Which Pods must be unique, by who controls them and by the access modes of their claims.
 import { deepEqual, equal } from 'node:assert/strict'
 import { grantedTie, tieAnnotation } from '../../../node/objects/pods/tie.ts'
-import { isUniquePod, needsLease } from '../../../node/objects/unique-pods.ts'
+import { claimAnnotation, isClaimed, isUniquePod, needsLease } from '../../../node/objects/unique-pods.ts'
 import type { PersistentVolumeClaim, Pod } from '../../../node/objects/generated/core-v1.ts'
 
 const pod = (kind: string | undefined, ...claims: readonly string[]): Pod => ({
@@ -21,6 +21,10 @@ describe('objects / pods / unique', () => {
     const unique = pod('StatefulSet', 'one')
     const tied = { ...unique, metadata: { ...unique.metadata, annotations: { [tieAnnotation]: grantedTie(unique) } } }
     deepEqual([unique, tied, pod('ReplicaSet')].map((one) => needsLease(one, (name) => claims[name])), [true, false, false])
+  })
+  it('a Pod is claimed once it has the annotation', () => {
+    const claimed = { metadata: { annotations: { [claimAnnotation]: 'a' } } }
+    deepEqual([pod(undefined), claimed].map(isClaimed), [false, true])
   })
   it('a claim that is not known may have one writer', () => equal(isUnique(pod('ReplicaSet', 'unheard-of')), true))
   it('ephemeral volumes have claims called after the Pod', () => {

@@ -208,6 +208,21 @@ describe('public DNS / records', () => {
     deepEqual(plan(managed, [marker, address(first)], {}, nodes).after.addresses, ['2001:db8::2', first])
   })
 
+  it('keeps it for a node with both kinds of address, and only until an IPv4 address serves', () => {
+    const after = (...nodes: Node[]) => plan(managed, [marker, address(first)], {}, nodes).after.addresses
+    const down = nodeAt('a', [first, '2001:db8::1'], false)
+    deepEqual(after(down, nodeAt('b', ['2001:db8::2'])), ['2001:db8::2', first])
+    deepEqual(after(down, nodeAt('b', [second, '2001:db8::2'])).toSorted(), [second, '2001:db8::2'])
+  })
+
+  it('does not take a LAN address beside a public one for the loss of all public ones', () => {
+    const settings = { ...readDnsSettings(undefined), domains: [zone] }
+    const nodes = entriesOf([nodeAt('b', [second])]).map((node) => ({ ...node, public: [lan, second] }))
+    const records = [marker, address(first)]
+    const world = { cluster: 'one', zone, settings, records, hosts: [managed], nodes, nowMs: 0 }
+    equal(planRecords(managed, world).after.problem, undefined)
+  })
+
   it('a host that opts out keeps its addresses', () => {
     deepEqual(plan({ ...managed, scope: 'none' }, [marker, address(first)]).changes, [
       { action: 'delete', record: marker },

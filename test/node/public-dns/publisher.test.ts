@@ -207,8 +207,10 @@ describe('public DNS / publisher', () => {
 
   it('tries again soon only after a failure', async () => {
     const waitMs = () => publisher.publish({ settings, draft, challenges: [], version: '1', openZone })
-    faultOf = () => refusal
-    await publish()
+    draft.set({ hosts: [pending, { ...pending, host: 'www.example.org' }] })
+    faultOf = ({ record }) => (record.name === host ? refusal : undefined)
+    const firstWaitMs = await publish()
+    ok(firstWaitMs <= providerBackOff.firstMs)
     ok((await waitMs()) <= providerBackOff.firstMs)
     faultOf = () => undefined
     await publish()

@@ -89,6 +89,23 @@ describe('undo / desk guards', () => {
     deepEqual(['a', 'b'].map(exists), [true, true])
   })
 
+  it('plans again also if the deletion came with other writes', async () => {
+    for (const name of ['a', 'b']) await create(name)
+    let plans = 0
+    async function* entries(sinceMs: number) {
+      const all = []
+      for await (const entry of journal.entries(0)) all.push(entry)
+      const puts = all.flatMap(({ events }) => events).filter(({ kind }) => kind === 'put')
+      for await (const entry of journal.entries(sinceMs)) {
+        const isDeletion = entry.events.some(({ kind }) => kind === 'delete')
+        yield isDeletion ? { ...entry, events: [...puts, ...entry.events] } : entry
+      }
+      if (exists('b')) await remove('b')
+    }
+    await undo(false, undefined, { fresh: async () => plans++, journal: { entries, reach: () => journal.reach() } })
+    equal(plans, 2)
+  })
+
   it('does not take an object for new because its earlier state is unreadable', async () => {
     await create('a')
     const created = api.agreed.store.revision()

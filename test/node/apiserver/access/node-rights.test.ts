@@ -67,6 +67,12 @@ describe('apiserver / access / node rights', () => {
     equal(allowed('/secrets kube-system/other', { volumes: () => [volume] }), '')
   })
 
+  it('has that key also while a volume on another node names it', () => {
+    const assignment = makeAssignment()
+    const volumes = () => ['a', 'b'].map((home) => JSON.parse(JSON.stringify(copiedVolume({ assignment, home }))))
+    equal(allowed(`/secrets kube-system/${keySecretName(testKey)}`, { volumes }), 'get list watch')
+  })
+
   it('has the Secret of a volume only if that is bound to the claim of its Pod', () => {
     const boundTo = (namespace: string, name: string): string =>
       allowed('/secrets storage/s', {

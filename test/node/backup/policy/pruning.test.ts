@@ -3,11 +3,10 @@ import { deepEqual, equal, match } from 'node:assert/strict'
 import { join } from 'node:path'
 import type { BackupVolume } from '../../../../node/backup/file/types.ts'
 import { writeBackup } from '../../../../node/backup/file/writer.ts'
-import { lowMemoryCost } from '../../../../node/backup/file/sealing.ts'
 import { saveMark } from '../../../../node/backup/places/marks.ts'
 import { backupName, madeMs } from '../../../../node/backup/places/names.ts'
 import { thinOut } from '../../../../node/backup/places/thinning.ts'
-import { planPruning } from '../../../../node/backup/policy/pruning.ts'
+import { type Contents, keptForPeriods, lastOfVolumes, planPruning } from '../../../../node/backup/policy/pruning.ts'
 import { type HeldBackup, scheduleIn } from '../../../../node/backup/schedule.ts'
 import { claimsPrefix } from '../../../../node/backup/state/objects.ts'
 import type { Saved } from '../../../../node/backup/state/saving.ts'
@@ -21,12 +20,17 @@ import { BackupSite } from '../state/backup-site.ts'
 
 const cluster = 'c'
 const passphrase = 'four words that nobody says'
+/** The least that scrypt takes: these tests are not about the key. */
+const cost = 2
 const dayMs = 86_400_000
 const nameOf = (day: number): string => backupName(cluster, day * dayMs)
 const volumeOf = (claim: string, key: string): BackupVolume => ({
   claim,
   copy: { ...makeSnapshot(1), repository: `${key.repeat(16)}-1-0` },
 })
+/** Each letter is the key of a volume. */
+const contentsOf = (...backups: readonly (readonly [day: number, keys: string])[]): Contents =>
+  new Map(backups.map(([day, keys]) => [nameOf(day), new Set(keys)]))
 const data = volumeOf('default/data', 'a')
 const folder = volumeOf('default/a:/srv', 'b')
 
@@ -49,10 +53,7 @@ describe('backup / policy / pruning', function () {
     const head = { cluster, revision: 1, objects: 1, made: timestamp(day * dayMs), newest: '', ...counts, ...more }
     for (const copy of (volumes ?? []).flatMap((volume) => volume.copy ?? []))
       await saveMark(site.place, { backup: name, repository: copy.repository, snapshot: copy.id })
-    const sizeBytes = await site.place.save(
-      name,
-      writeBackup(head, entries, { passphrase, volumes, cost: lowMemoryCost }),
-    )
+    const sizeBytes = await site.place.save(name, writeBackup(head, entries, { passphrase, volumes, cost }))
     return { name, savedMs: day * dayMs, sizeBytes, head, volumes }
   }
 
@@ -107,6 +108,26 @@ describe('backup / policy / pruning', function () {
     await save(25, [data])
     await save(30)
     deepEqual(await backUp(40, [data, folder], { 'keep-monthly': '2' }), [20, 25, 30, 40])
+  })
+
+  it('keeps a backup that may have an image which the newest one lacks', async () => {
+    await save(1, [])
+    const images = { list: [{ name: 'built', isNeeded: true, lack: 'no node has it' }] }
+    const schedule = scheduleIn({ to: site.directory, every: '1d', keep: '1', passphrase: 'four words that are new' })
+    const parts = { ...site.parts, agreed: new SingleAgreed(site.api.clock) }
+    const { keeping } = await planPruning(parts, site.place, schedule, { ...(await save(2, [])), images }, [])
+    equal(keeping.needed?.includes(nameOf(1)), true)
+  })
+
+  it('keeps a backup with data for each month only while backups have data', () => {
+    const { calendar } = scheduleIn({ to: '/nas', every: '1d', 'keep-monthly': '2' })
+    const kept = (newest: string) => keptForPeriods(contentsOf([10, 'a'], [20, ''], [40, newest]), nameOf(40), calendar)
+    deepEqual([kept('b'), kept('')], [[10, 20, 40].map(nameOf), [20, 40].map(nameOf)])
+  })
+
+  it('finds the last backup of a volume in whatever order the place lists them', () => {
+    const contents = contentsOf([2, 'a'], [3, ''], [1, 'a'])
+    deepEqual(lastOfVolumes(contents, nameOf(3)), contentsOf([2, 'a']))
   })
 
   it('gives no period to a backup that a clock in the future has named', async () => {

@@ -1,7 +1,7 @@
 // Workloads that are pinned to a node which a restore does not find: how they are named, and pinned to another.
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { kinshipOf } from '../../../../node/backup/restoring/order.ts'
-import { pinsOf, repinned } from '../../../../node/backup/restoring/pins.ts'
+import { claimNamesOf, hasPodSpec, pinsOf, repinned } from '../../../../node/backup/restoring/pins.ts'
 import { placeOf } from '../../../../node/backup/restoring/staying.ts'
 import { unplaceable, withMissingNodes } from '../../../../node/control/restoring/missing-nodes.ts'
 import type { JsonObject } from '../../../../node/objects/json.ts'
@@ -43,6 +43,27 @@ describe('backup / restoring / pins', () => {
       deepEqual(pinsOf('apps/deployments', object), [])
       equal(repinned('apps/deployments', object, next), object)
     }
+  })
+
+  it('leaves alone other requirements, other kinds, and pins to nodes that are there', () => {
+    const requiring = (node: string): JsonObject => {
+      const matchExpressions = [
+        { key: 'disk', operator: 'In', values: ['lost'] },
+        { key: hostname, operator: 'In', values: [node, 'kept'] },
+      ]
+      const required = { nodeSelectorTerms: [{ matchExpressions }] }
+      return template({ affinity: { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: required } } })
+    }
+    deepEqual(repinned('apps/deployments', requiring('lost'), next), requiring('new'))
+    const [there, foreign] = [requiring('there'), { nodeName: 'lost' }]
+    equal(repinned('apps/deployments', there, next), there)
+    equal(repinned('example.com/things', foreign, next), foreign)
+    deepEqual(['apps/deployments', 'example.com/things'].map(hasPodSpec), [true, false])
+  })
+
+  it('names the claims among the volumes', () => {
+    const volumes = [{ emptyDir: {} }, { persistentVolumeClaim: { claimName: 'data' } }]
+    deepEqual(claimNamesOf('apps/deployments', template({ volumes })), ['data'])
   })
 
   it('fails a restore for a workload that no node can run, and does not wait for it or its data', async () => {

@@ -141,6 +141,14 @@ describe('backup / state / saving volumes', () => {
       ok(site.api.get(`/api/v1/persistentvolumes/${folderVolumeName(unseen)}`))
     })
 
+    it('takes no copy of a shared folder while a restore switches one of its projects', async () => {
+      const folder = folderOf('a', '/s', 'blog', 'default')
+      await site.add('persistentvolumes', folderVolume(folderVolumeName(folder), folder))
+      await site.store({ '/registry/core/resourcequotas/default/shoal-restore-in-progress': {} })
+      const saved = await saveVolumes(site.parts, site.place, orderWith(''), [folder])
+      ok(saved.find(({ claim }) => claim === 'blog/a:/s')?.lack?.startsWith('a restore of its project is unfinished'))
+    })
+
     it('ends the upload of a volume that is left out, but keeps an answered request', async () => {
       const annotations = requesting({ by: 'backup', id: '1' })
       await site.add('persistentvolumes', copied, copiedVolume({ name: 'large', annotations }), makeVolume('other'))

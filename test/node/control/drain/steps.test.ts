@@ -180,7 +180,10 @@ describe('control / drain', () => {
     const metadata = { namespace: 'shop', name: 'db' }
     const pod: Pod = {
       metadata,
-      spec: { containers: [], volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }] },
+      spec: {
+        containers: [],
+        volumes: ['data', 'log'].map((name) => ({ name, persistentVolumeClaim: { claimName: name } })),
+      },
       status: { conditions: [{ type: 'Ready', status: 'True' }] },
     }
     const obstacles = (claim: string, disruptionsAllowed: number): readonly string[] => {

@@ -137,4 +137,12 @@ describe('copies / controller / choice', () => {
   it('prefers a node that has a copy already', () => {
     deepEqual(chosen({ hasCopy: (node) => node === 'c' }), ['c'])
   })
+
+  it('takes a ready peer that reports other conditions too', () => {
+    const conditions = [
+      { type: 'Ready', status: 'True' },
+      { type: 'DiskPressure', status: 'False' },
+    ]
+    deepEqual(chosen({ nodes: [makeNode('a'), { ...makeNode('b'), status: { conditions } }] }), ['b'])
+  })
 })

@@ -63,6 +63,7 @@ describe('copies / fencing / plan', () => {
     ['a foreign volume that is asked to come back', [{ ...local(comesBack), volume: foreign }], true],
     ['a shared volume that asks for fencing', [local(), { ...remote('ReadWriteMany'), claim: sharedAndFenced }], false],
     ['a claim that begins empty by itself', [recreated], false],
+    ['such a claim beside another', [recreated, local()], false],
     ['such claims on the only public machine', [local(comesBack), recreated], true, 'a'],
     ['such a claim alone there', [local(comesBack)], true, 'a'],
     ['such a claim at home', [local(comesBack)], false, 'b'],

@@ -58,7 +58,7 @@ describe('copies / rounds / thinning', () => {
 
   it('keeps what was requested or is being restored, and nothing else where there are no rounds', () => {
     const snapshots = [1, 2, 3, 4].map((round) =>
-      makeSnapshot(round, startMs, { tags: [round === 4 ? 'move/1' : `backup/${round}`] }),
+      makeSnapshot(round, startMs, { tags: ['other/1', round === 4 ? 'move/1' : `backup/${round}`] }),
     )
     deepEqual(
       thinned(snapshots, { requests: [{ by: 'backup', id: '9', keep: 2 }] }, false).map(({ round }) => round),

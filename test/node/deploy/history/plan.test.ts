@@ -37,7 +37,8 @@ describe('deploy / history / plan', () => {
       { entrypoint: ['sh', '-c', 'cd /out\npg_restore --clean dump'] },
     ])
       deepEqual(rollback({ web, task: { ...task, ...change } }).inactive, ['task'], JSON.stringify(change))
-    deepEqual(rollback({ db: { image: 'mysql', volumes: ['old:/var/lib/mysql'] }, task }).inactive, ['task'])
+    const db = { image: 'mysql', volumes: ['old:/var/lib/mysql'] }
+    for (const others of [{ db }, { db, web }]) deepEqual(rollback({ ...others, task }).inactive, ['task'])
   })
 
   it('does not take the volume of a failed database client for a result', () => {

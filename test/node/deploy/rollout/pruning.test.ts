@@ -120,6 +120,7 @@ describe('deploy / rollout / what a plan removes', () => {
       'db,fill | renamed | seed',
     )
     equal(said(plan([workload('a', {}, {}, 80)], [workload('b', {}, {}, 80)])), 'a | b | ')
+    equal(said(plan([db], [workload('renamed', onClaim), workload('other')])), 'db | renamed,other | ')
     const reader = workload('reader', { persistentVolumeClaim: { claimName: 'data', readOnly: true } })
     equal(said(plan([reader], [db])), 'reader | db | ')
   })

@@ -58,6 +58,11 @@ describe('kubelet / images / what a full disk removes', () => {
     )
   })
 
+  it("nor the sandbox's if it has another name too", async () => {
+    const pause = { ...imageOf('pause'), tags: ['a.test/pause:1', 'a.test/alias:1'] }
+    deepEqual(await removedOf([pause, imageOf('old')], [[], [], []]), ['old'])
+  })
+
   it('none that was used or pulled again a moment ago', async () => {
     deepEqual(await removedOf([imageOf('used'), imageOf('gone')], [[], ['used'], []]), [])
   })
@@ -98,6 +103,7 @@ describe('kubelet / images / who may use a private image', () => {
   })
 
   it('forgets a repository only when none of its images is left', async () => {
+    images[1] = { ...image, tags: [...image.tags, 'a.test/alias:1'] }
     equal(await restarted().allows(name, image, []), false)
     images.pop()
     equal(await restarted().allows(name, image, []), true)

@@ -94,6 +94,16 @@ describe('ingress / model / ingress / objections', () => {
     )
   })
 
+  it('closes also if only one of its rules leaves the host open', () => {
+    const ingress = ingressOf({ 'auth-url': 'https://$host/oauth2/auth' }, { host: 'web.test' })
+    const rules = [...(ingress.spec?.rules ?? []), { host: '*.web.test' }]
+    const found = objectionsTo({ ...ingress, spec: { ...ingress.spec, rules } }, { classes: [classOf()] })
+    deepEqual(
+      found.map(({ closes }) => closes),
+      ['paths'],
+    )
+  })
+
   it('warns of all else that is for a proxy', () =>
     each(
       {
