@@ -54,7 +54,8 @@ describe('daemon / guards', () => {
       network: { isRehearsal: async () => facts.isUnderWay, admitPod: async (...asked) => asked.join() },
       shutdown: facts,
       access: { nodes: () => [node] },
-      podsOn: (name) => [{ metadata: {}, spec: { containers: [{ name: 'main', image: `of-${name}` }] } }],
+      podsOn: (name) =>
+        ['other', `of-${name}`].map((image) => ({ metadata: {}, spec: { containers: [{ name: 'main', image }] } })),
     })
     for (const value of [true, false]) {
       facts.isUnderWay = value
