@@ -301,6 +301,7 @@ export class Peer implements Startable {
   /** Ends at once and without a goodbye, as a crash does. */
   async halt(): Promise<void> {
     this.#failing = true
+    this.#identity.close()
     this.#endWaiting()
     const link = this.#link
     this.#link = undefined

@@ -18,6 +18,7 @@ export class OwnIdentity {
   readonly #deps: OwnIdentityDeps
   readonly #unwritten = new Set<OwnFile>()
   #now: PeerIdentity
+  #isClosed = false
 
   /** Throws what `DataDirectory.read` throws. */
   constructor(deps: OwnIdentityDeps) {
@@ -56,7 +57,13 @@ export class OwnIdentity {
     for (const what of [...this.#unwritten]) this.#write(what)
   }
 
+  /** Nothing is written from now on: the data directory may be recovered or replaced while a late task still ends. */
+  close(): void {
+    this.#isClosed = true
+  }
+
   #write(what: OwnFile): void {
+    if (this.#isClosed) return
     const { directory, logger } = this.#deps
     try {
       if (what === 'certificates') directory.writeCertificates(this.#now)

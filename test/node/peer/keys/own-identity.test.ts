@@ -28,6 +28,15 @@ describe('peer / own identity', () => {
     }
   })
 
+  it('a late task of a peer that has stopped does not overwrite the cluster file', async () => {
+    const directory = new DataDirectory(join(root, 'ant'))
+    await initCluster(directory, { name: 'ant', addresses: [], hosts: [], zone: '' }, systemClock())
+    const identity = new OwnIdentity({ directory, logger: silentLogger })
+    identity.close()
+    identity.note({ incarnation: 7 })
+    assert.equal(directory.read().file.incarnation, 1)
+  })
+
   it('a certificate that cannot be written leaves the pairs as they were, until it can', async () => {
     const directory = new DataDirectory(join(root, 'ant'))
     const before = await initCluster(directory, { name: 'ant', addresses: [], hosts: [], zone: '' }, systemClock())
