@@ -79,6 +79,9 @@ export class Agreement implements AgreedState<Transaction, TransactionResult> {
     const untilMs = this.#deps.clock.bootMs() + timeoutMs
     for (let leftMs = Math.max(1, timeoutMs); leftMs > 0; leftMs = untilMs - this.#deps.clock.bootMs()) {
       const outcome = await this.#propose(transaction, leftMs, signal)
+      // Just after a start, an entry gets the earliest time that it may be: on a restored node, that of the snapshot.
+      const isOfUser = outcome.kind === 'applied' && transaction.writes.some(({ key }) => key === authorKey)
+      if (isOfUser) this.#userWriteMs = Math.max(this.#userWriteMs, this.#deps.clock.wallMs())
       if (outcome.kind !== 'taken') return outcome
       this.#deps.counter.skipPast(highestCounter(this.#deps.store.resultsOf(this.#self)))
     }

@@ -65,7 +65,7 @@ describe('e2e / restoring one project', function () {
     await write('shop-test', 'test')
     printed(await restore('--as', 'shop-test'))
     deepEqual([await read('shop-test'), await read('shop')], ['test test test', 'new new new'])
-    match((await cluster.shoal('deploy', join(cluster.home, 'shop'), '-p', 'shop-test')).stderr, /is isolated/)
+    match((await cluster.shoal('deploy', join(cluster.home, 'shop'), '-p', 'shop-test')).stderr, /is an isolated clone/)
   })
 
   it('cuts the clone off, whatever its policies allow', async () => {

@@ -29,7 +29,7 @@ describe('peer / own identity', () => {
   })
 
   it('a late task of a peer that has stopped does not overwrite the cluster file', async () => {
-    const directory = new DataDirectory(join(root, 'ant'))
+    const directory = new DataDirectory(join(root, 'late'))
     await initCluster(directory, { name: 'ant', addresses: [], hosts: [], zone: '' }, systemClock())
     const identity = new OwnIdentity({ directory, logger: silentLogger })
     identity.close()
