@@ -9,6 +9,8 @@ import { boundByController, claimProtection, storageProvisioner } from '../../ob
 import { lastingClaimKeysOf } from '../../objects/volumes/claims.ts'
 import { isOwnVolume } from '../../objects/volumes/classes.ts'
 import { attributesClassOf, bestVolume, classNameOf, isBound, isDelayed, isMeantFor, mismatch, selectedNodeOf } from '../../objects/volumes/matching.ts'
+import { previousVolume } from '../../objects/volumes/replacement.ts'
+import { isSetAside } from '../../objects/volumes/set-aside.ts'
 import { planProvisioning } from './provisioning.ts'
 import { type ClaimPlan, type Tell, warn } from './types.ts'
 
@@ -123,6 +125,18 @@ export function bindTo(claim: PersistentVolumeClaim, volume: PersistentVolume, c
   return { step: isTaken ? { kind: 'bind', volume, chosen } : { kind: 'take', volume, chosen: volume.spec?.claimRef === undefined } }
 }
 
+/**
+ * The name for the claim's new volume. A claim that a restore brings back empty has its old uid, so the usual name may
+ * be that of a volume that is set aside, or of its previous one, which would be set aside at once.
+ */
+function unusedName({ claim: { metadata }, meant }: ClaimView): string {
+  const aside = meant.filter(isSetAside).map((volume) => volume.metadata.name)
+  const used = new Set([metadata.annotations?.[previousVolume], ...aside])
+  let name = `pvc-${metadata.uid}`
+  for (let count = 1; used.has(name); count++) name = `pvc-${metadata.uid}-new-${count}`
+  return name
+}
+
 function planUnbound(view: ClaimView): ClaimPlan {
   const { claim, storageClass, defaultClass, meant, free, users } = view
   const ruled = view.rules.unbound(view)
@@ -135,7 +149,7 @@ function planUnbound(view: ClaimView): ClaimPlan {
   const className = classNameOf(claim)
   if (className === '') return pending(inform('FailedBinding', 'no persistent volumes available for this claim and no storage class is set'))
   if (storageClass === undefined) return pending(warn('ProvisioningFailed', `storageclass.storage.k8s.io "${className}" not found`))
-  const made = planProvisioning(view, storageClass)
+  const made = planProvisioning(view, storageClass, unusedName(view))
   // The class of volumes that are made by hand: the scheduler chooses one with the first Pod.
   if (isWaiting && storageClass.provisioner === 'kubernetes.io/no-provisioner') return pending(waiting(users))
   // What can never be made is said at once, not when the first Pod comes.

@@ -43,10 +43,12 @@ export function returnClaim(claim: JsonObject, volume: JsonObject | undefined): 
     (!has(volume, 'spec', 'claimRef') || isOf(volume, claim))
   if (isKept && name !== '')
     return { claim: annotated(notes), releases: has(volume, 'spec', 'claimRef', 'uid'), isEmpty: false }
+  // The snapshot that it once began with may be gone, and the claim would wait for it forever.
+  const source = name === '' ? {} : { dataSource: undefined, dataSourceRef: undefined }
   // Where the volume was says nothing about where the next one should be.
   return {
     claim: mapField(annotated({ ...notes, [selectedNode]: undefined }), 'spec', (spec) =>
-      withFields(spec, { volumeName: undefined }),
+      withFields(spec, { volumeName: undefined, ...source }),
     ),
     releases: false,
     isEmpty: name !== '',

@@ -4,6 +4,8 @@ import assert from 'node:assert/strict'
 import type { Event, PersistentVolume, PersistentVolumeClaim, Pod } from '../../../../node/objects/generated/core-v1.ts'
 import type { StatefulSet } from '../../../../node/objects/generated/apps-v1.ts'
 import type { StorageClass } from '../../../../node/objects/generated/storage-v1.ts'
+import { previousVolume } from '../../../../node/objects/volumes/replacement.ts'
+import { setAside } from '../../../../node/objects/volumes/set-aside.ts'
 import { ControlPlane } from '../../../support/controllers/control-plane.ts'
 import { makeClaim, makeVolume, onNode } from '../../../support/volumes/volume-fixtures.ts'
 
@@ -63,6 +65,29 @@ describe('controllers / persistent volume', () => {
     await plane.start()
     assert.equal(plane.api.get(`${classPath}/local-path`), undefined)
   })
+
+  for (const isKept of [true, false]) {
+    it(`a claim that is restored empty gets a volume, if its first one is ${isKept ? 'set aside' : 'gone'}`, async () => {
+      const { uid } = plane.api.put(claimPath, makeClaim({}, { name: 'data-db-0' })).metadata
+      const first = `pvc-${uid}`
+      if (isKept) {
+        const claimRef = { namespace: 'default', name: 'data-db-0', uid }
+        const volume = makeVolume(first, { claimRef, persistentVolumeReclaimPolicy: 'Retain' })
+        const annotations = { [setAside]: '2026-01-02T03:04:05Z' }
+        plane.api.put('/api/v1/persistentvolumes', { ...volume, metadata: { name: first, annotations } })
+      } else {
+        plane.api.change(`${claimPath}/data-db-0`, (old: PersistentVolumeClaim) => ({
+          ...old,
+          metadata: { ...old.metadata, annotations: { [previousVolume]: first } },
+        }))
+      }
+      makeSet({ replicas: 1 })
+      await rounds(3)
+      assert.equal(claim('data-db-0')?.status?.phase, 'Bound')
+      assert.notEqual(claim('data-db-0')?.spec?.volumeName, first)
+      assert.equal(volumes().length, isKept ? 2 : 1)
+    })
+  }
 
   it('a StatefulSet gets claims and volumes, each where its Pod runs, and keeps them when a Pod is replaced', async () => {
     makeSet()

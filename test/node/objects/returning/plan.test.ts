@@ -166,6 +166,13 @@ describe('objects / returning / plan', () => {
       }
     })
 
+    it('does not wait for the snapshot that its lost volume began with', () => {
+      const dataSource = { kind: 'VolumeSnapshot', name: 'pruned' }
+      const specOf = (spec: JsonObject) => plan([{ ...claim, spec }], undefined)[0]?.object['spec']
+      deepEqual(specOf({ volumeName: 'pv-1', dataSource, dataSourceRef: dataSource }), {})
+      deepEqual(specOf({ dataSource }), { dataSource })
+    })
+
     it('gets a volume that was deleted with it and kept its data', () => {
       const kept = volume({}, { persistentVolumeReclaimPolicy: 'Retain' })
       const [first, second] = plan([claim, kept], undefined)
