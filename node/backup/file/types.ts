@@ -89,7 +89,7 @@ export interface Backup {
   readonly entries: readonly ReadEntry[]
   readonly keys: BackupKeys | undefined
   readonly volumes: readonly BackupVolume[]
-  /** The host folders that were excluded, or are no data. */
+  /** The claims and host folders that were excluded, and the host folders that are no data. */
   readonly omitted?: readonly string[] | undefined
   readonly images?: BackupImages | undefined
 }

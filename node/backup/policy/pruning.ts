@@ -17,7 +17,8 @@ import { isAhead } from '../../base/ahead.ts'
 /** By the name of each backup, the keys of the volumes whose data it has. */
 export type Contents = ReadonlyMap<string, ReadonlySet<string>>
 
-async function contentsOf(place: Place, cluster: string): Promise<Contents> {
+/** Those of a cluster's backups in a place. Throws SHOAL_BACKUP_PLACE_FAILED. */
+export async function contentsOf(place: Place, cluster: string): Promise<Contents> {
   const names = (await place.list(clusterPrefix(cluster))).map(({ name }) => name)
   const marks = Map.groupBy(await marksAt(place), ({ backup }) => backup)
   const keysOf = (name: string) => new Set(marks.get(name)?.map(({ repository }) => keyOfRepository(repository)))

@@ -1,5 +1,6 @@
 // Finds, in earlier backups, the data that a new backup could not save. A volume that has moved or was recovered is a
 // new PersistentVolume, so only those backups still know its claim's last copy.
+import type { Readable } from 'node:stream'
 import { keyOfRepository, keySecretName } from '../../copies/api.ts'
 import { stringIn } from '../../objects/access.ts'
 import { folderIn } from '../../objects/volumes/host-folders.ts'
@@ -26,9 +27,12 @@ async function newestFirst({ place, cluster }: BackupSeries): Promise<readonly s
 }
 
 /** The backup with only its claims. Undefined if it is damaged, unavailable, or has another passphrase. */
-async function read({ place, passphrase }: BackupSeries, name: string): Promise<Backup | undefined> {
+export async function readClaims(
+  open: () => Promise<Readable>,
+  passphrase: string | undefined,
+): Promise<Backup | undefined> {
   try {
-    const content = await place.open(name)
+    const content = await open()
     const keeps = (key: string): boolean => key.startsWith(claimsPrefix)
     return await readBackup(content, passphrase, { keeps }).finally(() => content.destroy())
   } catch (error) {
@@ -36,6 +40,9 @@ async function read({ place, passphrase }: BackupSeries, name: string): Promise<
     throw error
   }
 }
+
+const read = ({ place, passphrase }: BackupSeries, name: string): Promise<Backup | undefined> =>
+  readClaims(() => place.open(name), passphrase)
 
 /** Whether the cluster's claim of this name is the one that the backup has. */
 function isSameClaim({ entries }: Backup, claim: string, store: StateReader): boolean {

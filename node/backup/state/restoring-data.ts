@@ -7,6 +7,7 @@ import { objectsIn, stringIn } from '../../objects/access.ts'
 import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import { awaitedBy, keyOfRepository, keySecretName } from '../../copies/api.ts'
+import { isOwnVolume } from '../../objects/volumes/classes.ts'
 import { homeOf } from '../../objects/volumes/matching.ts'
 import type { ReadEntry } from '../file/types.ts'
 import { type FoldersView, RestoredFolders } from './restoring-folders.ts'
@@ -50,6 +51,8 @@ export class RestoredData {
   readonly images = new NamedImages()
   /** Claims that the backup has data of, and that are there. */
   readonly living: string[] = []
+  /** Names the claims that come back without data, although the backup has volumes. */
+  readonly notes: string[] = []
   readonly folders: RestoredFolders
 
   constructor(view: DataView) {
@@ -85,6 +88,8 @@ export class RestoredData {
       )
       if (data !== undefined)
         this.#found.set(key, 'copy' in data ? { ...data, node: this.#nodeFor(key, volume) } : data)
+      else if (backup.head.volumes !== undefined && volume !== undefined && isOwnVolume(volume))
+        this.notes.push(`${claim} is left out of the backup, and begins empty unless its node has kept its data`)
     }
     const places = new Set([...this.#finder.used].map(({ name }) => systemSecretsPrefix + name))
     const keys = this.#keys().filter((one) => !has(one.key) && !candidates.some(({ key }) => key === one.key))

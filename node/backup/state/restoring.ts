@@ -217,7 +217,7 @@ class Restorer {
       asks,
       counts: { made: planned.length - changed, changed, kept: candidates.length - planned.length },
       lines: planned.slice(0, restoreLinesMost).map(lineOf),
-      notes: [...this.#notes, ...this.#data.folders.notes, ...images.notes],
+      notes: [...this.#data.notes, ...this.#notes, ...this.#data.folders.notes, ...images.notes],
       failed: [...this.#failed, ...this.#data.folders.failed, ...images.failed],
       volumes,
     }

@@ -11,6 +11,7 @@ import { saveMark } from '../places/marks.ts'
 import { backupName, clusterPrefix } from '../places/names.ts'
 import type { Place } from '../places/types.ts'
 import { isSelected, selectionIn, uncoveredText } from '../volumes/selection.ts'
+import { isNodeTie } from '../volumes/sources.ts'
 import { type SavingParts, saveVolumes, type VolumesOrder } from './saving-volumes.ts'
 import { type Sealed, takeBackup, type Taken, type TakingParts } from './taking.ts'
 import { lastingSubjects } from './transient.ts'
@@ -76,9 +77,12 @@ export async function saveWithVolumes(
   await place.list(clusterPrefix(cluster))
   const folders = await planFolders(parts, selection.exclude)
   const wanted = folders.filter(({ exclude }) => exclude !== undefined)
-  const omitted = folders.filter((folder) => !wanted.includes(folder)).flatMap(titlesOf)
   const uncovered = selection.withFolders ? undefined : uncoveredText(wanted)
   const claims = lastingSubjects(parts.store).map(({ claim }) => claim)
+  const omitted = [
+    ...claims.filter((claim) => !isNodeTie({ claim }) && !isSelected(claim, selection)),
+    ...folders.filter((folder) => !wanted.includes(folder)).flatMap(titlesOf),
+  ]
   const { scheduled = selection } = order
   const dropped = [...claims, ...folders.map(({ path }) => path)].filter(
     (source) => isSelected(source, scheduled) && !isSelected(source, selection),

@@ -19,7 +19,7 @@ import { clusterTooOld } from '../team/errors.ts'
 import { type CliContext, defineVerb, type Flags, givenFlags } from '../verb.ts'
 import { backupAt } from './backups/choosing.ts'
 import { awaitData } from './backups/filling.ts'
-import { acceptsBackup } from './backups/incomplete.ts'
+import { acceptsBackup, warnOfLeftOut } from './backups/incomplete.ts'
 import { migrationNote } from './backups/notes.ts'
 import { checkProjectFlags, projectFlags, untilAnswered } from './backups/project.ts'
 import { askWithPlace, type SharedPlace, withSharedPlace } from './backups/sharing.ts'
@@ -222,6 +222,7 @@ export const restoreVerb = defineVerb({
     if (source !== undefined && !(await acceptsBackup(context, flags, source))) return declined(context)
     const passphrase = await passphraseOf(flags, source)
     if (source === undefined) return restore(context, flags, { passphrase })
+    await warnOfLeftOut(context, flags, source, passphrase)
     const cluster = async (): Promise<string> => (await headOf(source)).cluster
     return withSharedPlace(context, flags, { address: source.place, isWritable: false, cluster }, (place) =>
       restore(context, flags, { passphrase, source, place }),

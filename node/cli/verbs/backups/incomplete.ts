@@ -1,11 +1,12 @@
-// Before a restore: says that its backup lacks data, and names the newest one that does not. It reads only the heads of
-// backups, which need no passphrase.
+// Before a restore: says that its backup lacks data, and names the newest one that does not. Only for data that was
+// excluded does it need the passphrase, and read more than the heads of backups.
 import { placeFailed } from '../../../backup/errors.ts'
 import type { BackupHead } from '../../../backup/file/types.ts'
 import { marksAt } from '../../../backup/places/marks.ts'
 import { clusterPrefix } from '../../../backup/places/names.ts'
 import { openPlace } from '../../../backup/places/place.ts'
 import { headIn, headOf } from '../../../backup/places/rollback.ts'
+import { leftOutData } from '../../../backup/policy/left-out.ts'
 import type { Source } from '../../backup-places.ts'
 import { confirmed, type YesFlag } from '../../confirming.ts'
 import type { CliContext } from '../../verb.ts'
@@ -59,4 +60,27 @@ export async function acceptsBackup(
   const { name, made } = others.complete
   context.err(`The newest complete backup is ${name}, of ${made}. To restore that one, name its file.`)
   return flags.dryRun === true || !process.stdin.isTTY || confirmed(flags, 'restore', 'incomplete')
+}
+
+/** Names the excluded volumes and host folders whose data another backup has, and the newest such backup. */
+export async function warnOfLeftOut(
+  context: CliContext,
+  { namespace }: { readonly namespace?: string | undefined },
+  source: Source,
+  passphrase: string | undefined,
+): Promise<void> {
+  const head = await headIn(await source.open())
+  if (head?.volumes === undefined) return
+  const series = { place: await openPlace(source.place, context.environment), cluster: head.cluster, passphrase }
+  const leftOut = await leftOutData(series, source.open).catch((error: unknown) => {
+    // Credentials may allow no listing. The restore's report names the data anyway.
+    if (placeFailed.is(error)) return []
+    throw error
+  })
+  const wanted = leftOut.filter(({ title }) => namespace === undefined || title.startsWith(`${namespace}/`))
+  for (const { title, backup } of wanted)
+    context.err(
+      `warning: the backup of ${head.made} leaves out ${title}. The newest backup with its data is ${backup}.`,
+    )
+  if (wanted.length > 0) context.err('To get that data, restore that file, or use `shoal backups extract` on it.')
 }

@@ -7,6 +7,8 @@ import { join } from 'node:path'
 import { dataMissing, volumesTooEarly } from '../../../../node/backup/errors.ts'
 import { marksAt } from '../../../../node/backup/places/marks.ts'
 import { FolderPlace } from '../../../../node/backup/places/folder.ts'
+import { unintendedGaps } from '../../../../node/backup/projects/data.ts'
+import { readProject } from '../../../../node/backup/projects/saved.ts'
 import { claimNamed, subjectsIn, volumesNamed } from '../../../../node/backup/state/objects.ts'
 import { noReview, type RestoreWish } from '../../../../node/backup/state/restore-wish.ts'
 import { restoreBackup, type RestoringParts } from '../../../../node/backup/state/restoring.ts'
@@ -14,6 +16,7 @@ import { type Saved, saveWithVolumes } from '../../../../node/backup/state/savin
 import type { TakingParts } from '../../../../node/backup/state/taking.ts'
 import { tidyPlaceholders, tidyPlaces, tidyRequests } from '../../../../node/backup/state/tidying.ts'
 import { lacksOf } from '../../../../node/backup/volumes/saving.ts'
+import { type Selection, selectionIn } from '../../../../node/backup/volumes/selection.ts'
 import type { RestoreReport } from '../../../../node/base/control.ts'
 import { createClient } from '../../../../node/client/client.ts'
 import {
@@ -152,12 +155,12 @@ class Site {
     await this.record(name, [tagOf(await eventually('a request', () => requestsOf(this.volumeOf(name))[0]))])
   }
 
-  save(): Promise<Saved> {
+  save(selection?: Selection): Promise<Saved> {
     return saveWithVolumes(
       this.parts,
       place,
       { passphrase, withKeys: false },
-      { by: 'backup', to: bucketHolder, patienceMs: 0, timeoutMs: 60_000 },
+      { by: 'backup', to: bucketHolder, patienceMs: 0, timeoutMs: 60_000, selection },
     )
   }
 
@@ -315,5 +318,28 @@ describe('backup / state / volumes', () => {
     equal(requestsOf(old.volumeOf('orders')).length, 1)
     await tidyRequests(old.parts, false)
     deepEqual(volumesNamed(old.parts.store).flatMap(requestsOf), [])
+  })
+
+  describe('with an excluded volume', () => {
+    let source: Site
+    let without: Saved
+    before(async () => {
+      source = await Site.start('excluding', 'beta')
+      await source.setLevel(11)
+      await source.parts.client.resource(namespaces).create({ metadata: { name: 'shop' } })
+      await source.addClaim('mail', 'beta', [])
+      without = await source.save(selectionIn({ exclude: 'shop/mail' }))
+    })
+    after(() => source.api.stop())
+
+    it('says so first, also if a node has the name of its old one', async () => {
+      match((await fresh.restore(without)).notes[0] ?? '', /^shop\/mail is left out of the backup, and begins empty/)
+      deepEqual((await source.restore(without)).notes, [])
+    })
+
+    it('does not refuse --replace-data, a clone or a trial start', async () => {
+      const wish = { namespace: 'shop', passphrase, source: { to: place.address } }
+      deepEqual(unintendedGaps(await readProject(source.parts, await place.open(without.name), wish)), [])
+    })
   })
 })
