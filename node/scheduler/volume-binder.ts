@@ -14,7 +14,7 @@ import { boundByController, selectedNode } from '../objects/volumes/annotations.
 import { isBound, selectedNodeOf } from '../objects/volumes/matching.ts'
 import { volumesNotBound } from './errors.ts'
 import { volumeBindingMostMs, volumeBindingTellMs } from './limits.ts'
-import { delayedClaimsOf } from './plugins/volume-binding.ts'
+import { delayedClaimsOf, sortClaims } from './plugins/volume-binding.ts'
 import { type Assignment, assignVolumes, type VolumeState } from './volumes.ts'
 
 const claimIndex = 'claim'
@@ -87,7 +87,10 @@ export class VolumeBinder {
 
   /** Resolves when every claim of the Pod is bound to a volume that the Node reaches. Rejects with volumesNotBound or an ApiError. */
   async bind(pod: Pod, node: Node, signal: AbortSignal): Promise<void> {
-    const delayed = delayedClaimsOf(pod, this.state)
+    const claims = sortClaims(pod, this.state)
+    // A claim has changed since the Node was chosen. Once the Pod is bound, nobody chooses a Node for its other claims.
+    if (typeof claims === 'string') throw volumesNotBound.make({ reason: claims })
+    const { delayed } = claims
     if (delayed.length === 0) return
     const assignments = assignVolumes(delayed, node, this.state)
     if (assignments === undefined) throw volumesNotBound.make({ reason: `they are no longer available on the node ${node.metadata.name}` })

@@ -22,7 +22,7 @@ export function delayedClaimsOf(pod: Pod, volumes: VolumeState): readonly Persis
 }
 
 /** The Pod's claims, or why it can go nowhere. */
-function sortClaims(pod: Pod, volumes: VolumeState): PodClaims | string {
+export function sortClaims(pod: Pod, volumes: VolumeState): PodClaims | string {
   const bound: PersistentVolumeClaim[] = []
   const delayed: PersistentVolumeClaim[] = []
   for (const { name, isEphemeral } of claimsOf(pod)) {

@@ -53,6 +53,14 @@ describe('scheduler / volume binder', () => {
     await work
   })
 
+  it('lets no Pod pass with an unbound claim because another claim has changed since the decision', async () => {
+    api.put(claimPath, makeClaim({ volumeName: 'being-made' }, { name: 'other' }))
+    await start()
+    const volumes = ['other', 'data'].map((name) => ({ name, persistentVolumeClaim: { claimName: name } }))
+    const pod = { ...makeUser('data'), spec: { containers: [], volumes } }
+    await rejects(binder.bind(pod, makeNode('n1'), abort.signal), /unbound immediate/)
+  })
+
   it('takes a free volume for the claim instead', async () => {
     api.put('/api/v1/persistentvolumes', makeVolume('v') as never)
     await start()

@@ -67,7 +67,7 @@ describe('controllers / persistent volume', () => {
   })
 
   for (const isKept of [true, false]) {
-    it(`a claim that is restored empty gets a volume, if its first one is ${isKept ? 'set aside' : 'gone'}`, async () => {
+    it(`a claim that is restored empty gets a volume, if its first is ${isKept ? 'set aside' : 'gone'}`, async () => {
       const { uid } = plane.api.put(claimPath, makeClaim({}, { name: 'data-db-0' })).metadata
       const first = `pvc-${uid}`
       if (isKept) {
