@@ -42,10 +42,15 @@ function missingClass(name: string, classes: readonly StorageClass[] | undefined
   return { ...broken('storage-class-missing', `Its StorageClass "${name}" does not exist`, remedy), figures }
 }
 
+/** A restored claim has its old uid, and so also the warnings about the volume that it had. */
+const bindingFailures = new Set(['ProvisioningFailed', 'FailedBinding', 'VolumeMismatch'])
+
 function pendingCause(claim: PersistentVolumeClaim, world: World): Cause {
   const name = classNameOf(claim)
   const wantedVolume = claim.spec?.volumeName ?? ''
-  const said = world.warningOf(claim)?.message
+  const said = world
+    .eventsOf(claim)
+    .findLast(({ type, reason = '' }) => type === 'Warning' && bindingFailures.has(reason))?.message
   if (wantedVolume !== '')
     return broken(
       'claim-unbound',
