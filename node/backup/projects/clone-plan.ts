@@ -13,7 +13,7 @@ import { managerLabel, projectLabel, servesHost, serviceLabel } from '../../obje
 import { addressOfAnnotation, otherNamesAnnotation } from '../../objects/services/dns-names.ts'
 import { everyPortLabel } from '../../objects/services/every-port.ts'
 import { ownStorageClass } from '../../objects/volumes/classes.ts'
-import { folderIn, folderTitle, type HostFolder } from '../../objects/volumes/host-folders.ts'
+import { folderIn, folderTitle, type HostFolder, isMachineClaim } from '../../objects/volumes/host-folders.ts'
 import { homeOf } from '../../objects/volumes/matching.ts'
 import { pinnedMachine } from '../../objects/volumes/writers.ts'
 import { controllerOf, staysAway } from '../restoring/staying.ts'
@@ -54,9 +54,13 @@ const secretsLeftOut = new Set(['shoal.dev/revision', 'kubernetes.io/service-acc
 const ownControllers = new Set(['ReplicaSet', 'StatefulSet', 'DaemonSet', 'Job'])
 
 /** Of the local class, so that it has no copies and names no storage of production. */
-function claimLike({ metadata: { name }, spec }: PersistentVolumeClaim): PersistentVolumeClaim {
+function claimLike({ metadata, spec }: PersistentVolumeClaim): PersistentVolumeClaim {
   const resources = spec?.resources ?? { requests: { storage: '1Gi' } }
-  return { metadata: { name }, spec: { accessModes: ['ReadWriteOnce'], resources, storageClassName: ownStorageClass } }
+  const mark = isMachineClaim({ metadata }) ? { annotations: only(metadata.annotations, ['shoal.dev/source']) } : {}
+  return {
+    metadata: { name: metadata.name, ...mark },
+    spec: { accessModes: ['ReadWriteOnce'], resources, storageClassName: ownStorageClass },
+  }
 }
 
 const service: Rebuild = (object) => {

@@ -12,7 +12,7 @@ import { managerLabel, projectLabel } from '../../objects/pods/projects.ts'
 import { isUnreachable } from '../../objects/pods/tolerations.ts'
 import { ownProvisioner, ownStorageClass } from '../../objects/volumes/classes.ts'
 import { notKeptAnnotation } from '../../objects/volumes/deleted.ts'
-import { folderIn } from '../../objects/volumes/host-folders.ts'
+import { folderIn, isMachineClaim } from '../../objects/volumes/host-folders.ts'
 import { fillNested } from '../../objects/volumes/replacement.ts'
 import { restoreRefused } from './errors.ts'
 import { repinned } from '../restoring/pins.ts'
@@ -73,7 +73,7 @@ async function createVolume(
   // A claim that names its volume gets no empty one meanwhile.
   const volumeName = `pvc-${metadata.uid}-${at}`
   const claim = {
-    metadata: { name, namespace: metadata.name, labels: metadata.labels },
+    metadata: { ...wanted.claim.metadata, namespace: metadata.name, labels: metadata.labels },
     spec: { ...wanted.claim.spec, volumeName },
   }
   await claims.create(claim).catch(ifAlreadyExists(undefined))
@@ -142,7 +142,9 @@ export async function restoreClone(
   refuseIfAny(namespace, [...plan.refusals, ...unaccepted])
   await isBegun(parts, project, as)
   const kept = filledClaims(parts, as)
-  const keptNote = `${as} already has data, which is kept with its changes: ${kept.join(', ')}`
+  const internal = plan.volumes.find(({ claim }) => isMachineClaim(claim))?.claim.metadata.name
+  const keptData = kept.filter((name) => name !== internal)
+  const keptNote = `${as} already has data, which is kept with its changes: ${keptData.join(', ')}`
   await (isTrial ? project.provide(false) : createClone(parts, project, as, plan))
   const folders = plan.volumes.filter(({ title }) => folderIn(title) !== undefined)
   return {
@@ -154,7 +156,7 @@ export async function restoreClone(
       ...(plan.leftOut.length === 0 ? [] : [`left out: ${plan.leftOut.join(', ')}`]),
       ...gaps.map((gap) => `${gap}, so it starts empty`),
       ...folders.map(({ title, claim }) => `${as}/${claim.metadata.name} takes the place of ${title}`),
-      ...(kept.length === 0 ? [] : [`${keptNote}. For a fresh clone, run ${removal(as)} first`]),
+      ...(keptData.length === 0 ? [] : [`${keptNote}. For a fresh clone, run ${removal(as)} first`]),
     ],
     failed: [],
     workloads: plan.objects

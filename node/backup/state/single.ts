@@ -2,6 +2,7 @@
 // backup to the same place saves only what has changed.
 import type { SavedReport } from '../../base/control.ts'
 import { bucketHolder, placeHolder } from '../../copies/api.ts'
+import { isMachineVolume } from '../../objects/volumes/host-folders.ts'
 import { revealing } from '../../peer/keys/secrets-at-rest.ts'
 import { placeFailed } from '../errors.ts'
 import { imageLacksOf } from '../file/images.ts'
@@ -62,7 +63,7 @@ export async function saveSingle(
   for (const { claim, volume } of [...subjectsIn(store), ...folderSubjectsIn(store)])
     if (lacking.has(claim)) await withdraw(client, volume, by)
   const saved = volumes.flatMap(({ claim, copy, lack }) =>
-    copy === undefined || lack !== undefined
+    copy === undefined || lack !== undefined || isMachineVolume(claim, copy.bytes)
       ? []
       : [{ claim, at: copy.at, sizeBytes: copy.bytes, isLive: copy.isLive }],
   )

@@ -9,6 +9,7 @@ import { checkPassphrase, lowMemoryCost } from '../file/sealing.ts'
 import type { BackupEntry, BackupHead, BackupKeys, BackupVolume } from '../file/types.ts'
 import { writeBackup } from '../file/writer.ts'
 import { type Clock, timestamp } from '../../base/clock.ts'
+import { isMachineVolume } from '../../objects/volumes/host-folders.ts'
 import { recordBackup, rollbackTimes } from './history.ts'
 import { transientKeys } from './transient.ts'
 import { Pace } from './pace.ts'
@@ -70,7 +71,7 @@ export async function takeBackup(parts: TakingParts, sealed?: Sealed): Promise<T
     newest,
     ...(history === undefined ? {} : { history }),
     ...(rollbacks.length === 0 ? {} : { rollbacks }),
-    ...(sealed?.volumes === undefined ? {} : { volumes: countsOf(sealed.volumes) }),
+    ...(sealed?.volumes === undefined ? {} : { volumes: countsOf(sealed.volumes.filter(isCounted)) }),
   }
   const data = peer.keys.dataKeys()
   const open = (row: StoredValue): Uint8Array | undefined => {
@@ -113,6 +114,10 @@ async function imagesOf(
   }
   return images.list.length === 0 ? undefined : images
 }
+
+/** The empty claim that ties a project to its node counts only if the backup lacks it. */
+const isCounted = ({ claim, copy, lack }: BackupVolume): boolean =>
+  lack !== undefined || !isMachineVolume(claim, copy?.bytes)
 
 function countsOf(items: readonly Pick<BackupVolume, 'lack'>[]): NonNullable<BackupHead['volumes']> {
   const lacking = items.filter(({ lack }) => lack !== undefined).length

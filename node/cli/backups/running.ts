@@ -58,19 +58,20 @@ export async function awaitFirstBackup(
     },
     { everyMs: pollMs, timeoutMs: firstTimeoutMs },
   )
+  const which = before?.saved === undefined ? 'the first backup' : 'the backup'
   if (first === undefined)
     throw notReady.make({
-      what: 'the first backup did not finish',
+      what: `${which} did not finish`,
       seconds: firstTimeoutMs / 1000,
       hint: 'it continues in the background; `shoal status` shows the result',
     })
   if (first.failed !== undefined)
     throw requestRefused.make({
-      message: `the first backup failed: ${first.reason}. It will be retried; see \`shoal status\``,
+      message: `${which} failed: ${first.reason}. It will be retried; see \`shoal status\``,
     })
   if (fields['volumes'] === 'true' && first.volumes === undefined)
     throw requestRefused.make({
-      message: 'the first backup has no volumes: a node runs an older Shoal. Run `shoal upgrade`',
+      message: `${which} has no volumes: a node runs an older Shoal. Run \`shoal upgrade\``,
     })
   reportSaved(context, first)
   warnOfVersioning(context, first, before)

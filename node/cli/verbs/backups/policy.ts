@@ -213,7 +213,7 @@ export async function setPolicy(context: CliContext, flags: PolicyFlags, target?
   const all = Object.entries({ ...change, ...sealing })
   const fields = Object.fromEntries(stored === undefined ? all.filter(([, value]) => value !== '') : all)
   await askDaemon(context, flags, controlRoutes.scheduleBackups.request({ body: { fields } }))
-  context.out(`The nodes save ${summary}. The first one is made now.`)
+  context.out(`The nodes save ${summary}. ${stored === undefined ? 'The first one' : 'A backup'} is made now.`)
   const { exclude } = selectionIn(after)
   if (withVolumes && exclude.length > 0) context.out(`They leave out ${exclude.join(', ')}.`)
   if (after['AWS_SESSION_TOKEN'] !== undefined)

@@ -11,6 +11,7 @@ import { type Sealed, takeBackup, type TakingParts } from '../../../../node/back
 import { keysElsewhere } from '../../../../node/backup/errors.ts'
 import { concealing } from '../../../../node/peer/keys/secrets-at-rest.ts'
 import { SingleAgreed } from '../../../support/api/single-agreed.ts'
+import { makeSnapshot } from '../../../support/copies/fixtures.ts'
 import { putJson } from '../../../../node/peer/records.ts'
 import { lowMemoryKeysLevel } from '../../../../protocol/base/levels.ts'
 import { featureLevelKey } from '../../../../protocol/state/rows.ts'
@@ -51,6 +52,13 @@ describe('backup / state / taking', () => {
   }
   const take = async (parts: TakingParts, sealed?: Sealed): Promise<Backup> =>
     readBackup(Readable.from((await takeBackup(parts, sealed)).content), sealed?.passphrase)
+
+  it("does not count a project's empty claim `machine` as a volume", async () => {
+    const volume = (claim: string, bytes: number) => ({ claim, copy: { ...makeSnapshot(1), repository: 'r', bytes } })
+    const volumes = [volume('shop/data', 0), volume('shop/machine', 0), volume('mine/machine', 50_000)]
+    const { head } = await takeBackup(make().parts, { passphrase, withKeys: false, volumes })
+    deepEqual(head.volumes, { saved: 2, lacking: 0 })
+  })
 
   for (const [title, level, volumes, version, cost] of [
     ['a backup with volumes so that a small node can open it', lowMemoryKeysLevel, [], 3, 14],
