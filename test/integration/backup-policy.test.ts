@@ -53,7 +53,7 @@ describe('backup policy', function () {
     const first = await stored()
     equal(Object.keys(first).length, 16)
     match(await shoal(`backup ${to} --every 12h`), /objects, volumes and host folders .* keep the last 90, 7 daily/)
-    await shoal('backup --every 6h')
+    match(await shoal('backup --every 6h'), /\. A backup is made now\./)
     await shoal('backups policy --keep-daily 14')
     deepEqual(await stored(), { ...first, every: '6h', 'keep-daily': '14' })
 

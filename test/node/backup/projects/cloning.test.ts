@@ -1,10 +1,11 @@
 // Repeating the restore of a clone, against a real API server.
-import { deepEqual, doesNotMatch, match } from 'node:assert/strict'
+import { deepEqual, doesNotMatch, equal, match } from 'node:assert/strict'
 import { restoreClone } from '../../../../node/backup/projects/cloning.ts'
 import { claimNamed } from '../../../../node/backup/state/objects.ts'
 import { createClient } from '../../../../node/client/client.ts'
 import { nodes, persistentVolumes } from '../../../../node/client/resource-types.ts'
 import { volumesDirectory } from '../../../../node/objects/volumes/annotations.ts'
+import { isMachineClaim, machineClaimSource } from '../../../../node/objects/volumes/host-folders.ts'
 import { copiedAt } from '../../../../node/objects/volumes/snapshots.ts'
 import { systemClock } from '../../../../node/platform/clock.ts'
 import { ApiFixture } from '../../../support/api/api-fixture.ts'
@@ -12,7 +13,9 @@ import { copy, savedObject, savedProject } from './saved-project.ts'
 
 const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Mi' } } }
 const claims = ['db', 'files'].map((name) => savedObject('core/persistentvolumeclaims', name, { spec }))
-const project = savedProject(claims, ['shop/db', 'shop/files'])
+const annotations = { 'shoal.dev/source': machineClaimSource }
+const machine = savedObject('core/persistentvolumeclaims', 'machine', { metadata: { annotations }, spec })
+const project = savedProject([...claims, machine], ['shop/db', 'shop/files'])
 const listSnapshots = () => Promise.reject(new Error('unexpected'))
 
 describe('backup / projects / cloning', () => {
@@ -28,6 +31,7 @@ describe('backup / projects / cloning', () => {
     const restore = () => restoreClone(parts, project, { as: 'test', isTrial: false })
     await client.resource(nodes).create({ metadata: { name: 'n1', annotations: { [volumesDirectory]: '/volumes' } } })
     doesNotMatch((await restore()).notes.join(), /already/)
+    equal(isMachineClaim(claimNamed(parts.store, 'test/machine') ?? { metadata: {} }), true)
 
     const filled = claimNamed(parts.store, 'test/db')?.spec?.volumeName ?? ''
     await client
