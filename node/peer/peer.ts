@@ -109,7 +109,7 @@ export class Peer implements Startable {
     const clock = ClusterClock.of(deps.clock)
     this.#deps = { ...deps, clock }
     this.#settings = settings
-    this.#identity = new OwnIdentity(deps)
+    this.#identity = new OwnIdentity(deps, () => this.#failing)
     this.#dropAside = stateAsideDropper(deps.directory, deps.logger)
     const { store, logger, metrics } = deps
     const { key, file } = this.#identity.now
@@ -301,7 +301,6 @@ export class Peer implements Startable {
   /** Ends at once and without a goodbye, as a crash does. */
   async halt(): Promise<void> {
     this.#failing = true
-    this.#identity.close()
     this.#endWaiting()
     const link = this.#link
     this.#link = undefined

@@ -18,10 +18,11 @@ export class OwnIdentity {
   readonly #deps: OwnIdentityDeps
   readonly #unwritten = new Set<OwnFile>()
   #now: PeerIdentity
-  #isClosed = false
+  readonly #hasStopped: () => boolean
 
   /** Throws what `DataDirectory.read` throws. */
-  constructor(deps: OwnIdentityDeps) {
+  constructor(deps: OwnIdentityDeps, hasStopped: () => boolean) {
+    this.#hasStopped = hasStopped
     this.#deps = deps
     this.#now = deps.directory.read()
   }
@@ -57,13 +58,9 @@ export class OwnIdentity {
     for (const what of [...this.#unwritten]) this.#write(what)
   }
 
-  /** Nothing is written from now on: the data directory may be recovered or replaced while a late task still ends. */
-  close(): void {
-    this.#isClosed = true
-  }
-
   #write(what: OwnFile): void {
-    if (this.#isClosed) return
+    // The data directory may be recovered or replaced while a late task of the peer still ends.
+    if (this.#hasStopped()) return
     const { directory, logger } = this.#deps
     try {
       if (what === 'certificates') directory.writeCertificates(this.#now)

@@ -31,8 +31,7 @@ describe('peer / own identity', () => {
   it('a late task of a peer that has stopped does not overwrite the cluster file', async () => {
     const directory = new DataDirectory(join(root, 'late'))
     await initCluster(directory, { name: 'ant', addresses: [], hosts: [], zone: '' }, systemClock())
-    const identity = new OwnIdentity({ directory, logger: silentLogger })
-    identity.close()
+    const identity = new OwnIdentity({ directory, logger: silentLogger }, () => true)
     identity.note({ incarnation: 7 })
     assert.equal(directory.read().file.incarnation, 1)
   })
@@ -42,7 +41,8 @@ describe('peer / own identity', () => {
     const before = await initCluster(directory, { name: 'ant', addresses: [], hosts: [], zone: '' }, systemClock())
     const after = { node: { certificate: 'new', privateKey: 'new' }, serving: { certificate: 'new', privateKey: 'new' } }
     let warnings = 0
-    const identity = new OwnIdentity({ directory, logger: { ...silentLogger, warn: () => { warnings++ } } })
+    const logger = { ...silentLogger, warn: () => { warnings++ } }
+    const identity = new OwnIdentity({ directory, logger }, () => false)
     // Nobody can write where a folder is, as on a full disk.
     const inTheWay = join(directory.path, 'certificates/serving.crt.part')
     mkdirSync(inTheWay)
