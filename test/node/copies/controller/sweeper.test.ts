@@ -1,6 +1,8 @@
 // Which repositories and keys a sweep removes, and above all which it keeps.
 import { deepEqual, equal, rejects } from 'node:assert/strict'
 import { silentLogger } from '../../../../node/base/logger.ts'
+import { straysAnnotation } from '../../../../node/copies/model/strays.ts'
+import { storedText } from '../../../../node/copies/model/stored.ts'
 import { createClient } from '../../../../node/client/client.ts'
 import {
   keyClusterAnnotation,
@@ -191,6 +193,24 @@ describe('copies / controller / sweeper', () => {
     hold(second)
     volumes = [copiedVolume({ assignment: makeAssignment({ holders: ['c'] }), record: { round: 1 } })]
     deepEqual(await sweep(), [[second], 1])
+  })
+
+  it('reports a stray on its own volume, and forgets it only if its holder has answered', async () => {
+    const volumesPath = '/api/v1/persistentvolumes'
+    const record = { round: 5, droppedSince: 1 }
+    const strays = ['away', 'b'].map((name) => ({ holder: name, repository: second }))
+    const annotations = { [straysAnnotation]: storedText({ strays }) }
+    addKey()
+    volumes = [
+      copiedVolume({ assignment: makeAssignment(), record, annotations }),
+      copiedVolume({ name: 'w', assignment: makeAssignment({ key: otherKey }), record }),
+    ].map((volume) => api.put(volumesPath, volume))
+    await sweep(0, ['b', 'away'])
+    deepEqual(sweeper.missed, ['away'])
+    deepEqual(
+      api.all<PersistentVolume>(volumesPath).map(({ metadata }) => metadata.annotations?.[straysAnnotation]),
+      [storedText({ strays: [{ holder: 'b', repository: first }, strays[0]] }), undefined],
+    )
   })
 
   it('keeps the copies of a volume that an undo can bring back', async () => {
