@@ -23,7 +23,7 @@ export const areas: readonly Area[] = [
       'node/kubelet/volumes/instant/volume-users.ts standsFor usersOf awaitStops',
     ],
     tests: [
-      'test/node/copies/rounds/{records,rollback,round-guards,sending,thinning}.test.ts',
+      'test/node/copies/rounds/{records,retired,rollback,round-guards,sending,thinning}.test.ts',
       'test/node/copies/controller/{plan,sweeper}.test.ts',
       'test/node/kubelet/volumes/instant/volume-users.test.ts',
       'test/node/copies/{filling/*,holding/rights,model/answers,model/copies,model/last-copies}.test.ts',
@@ -276,7 +276,10 @@ export const sample: readonly Area[] = [
   {
     name: 'copies',
     sources: ['node/copies/rounds/{inventory,round,upkeep}.ts', 'node/copies/controller/{sweep-plan,sweeper}.ts'],
-    tests: ['test/node/copies/{rounds/round-guards,rounds/rollback,rounds/sending,controller/sweeper}.test.ts'],
+    tests: [
+      'test/node/copies/rounds/{retired,round-guards,rollback,sending}.test.ts',
+      'test/node/copies/controller/sweeper.test.ts',
+    ],
   },
   {
     name: 'moves',

@@ -68,52 +68,6 @@ describe('copies / rounds / guards', () => {
   })
   afterEach(() => bench.remove())
 
-  describe('a repository that gets no more copies', () => {
-    /** Counts how often the snapshots on a holder are listed from now on. */
-    function listings(holder: MemoryHolder, effect?: () => void): () => number {
-      const list = holder.list.bind(holder)
-      let count = 0
-      holder.list = (repository, kind) => {
-        if (kind === 'snapshots') count++
-        effect?.()
-        return list(repository, kind)
-      }
-      return () => count
-    }
-
-    beforeEach(async () => {
-      await round()
-      learnt.clear()
-    })
-
-    it('is examined once, and not while a move waits', async () => {
-      const listed = listings(holders.b)
-      await round({ holders: ['c', 'd'], requests: [{ ...move, to: 'c' }] })
-      equal(listed(), 0)
-      await rounds(2, { holders: ['c'] })
-      equal(listed(), 1)
-    })
-
-    it('is not examined if it is known to be damaged', async () => {
-      await round()
-      await round({ on: { 'b backup': () => holders.b.lose('/data/'), 'b check': damaged } })
-      deepEqual(damages(), [damaged.message])
-      learnt.clear()
-      const listed = listings(holders.b)
-      await round({ holders: ['c'] })
-      equal(listed(), 0)
-    })
-
-    it('does not keep a round from ending when it is aborted', async () => {
-      listings(holders.b, () => {
-        abort.abort()
-        throw unreachable
-      })
-      await rejects(round({ holders: ['c'] }), { name: 'AbortError' })
-      deepEqual([calls, await holders.c.repositories()], [[], []])
-    })
-  })
-
   describe('trial reads', () => {
     const read: ReadOutcome = { kind: 'read', by: 'b' }
     const unreached: ReadOutcome = { kind: 'unreached', by: 'b', reason: 'gone' }
