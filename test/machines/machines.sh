@@ -9,6 +9,7 @@
 #   machines.sh start M…            starts machines (m1 to m9), each with the disk that it had, and waits until they answer
 #   machines.sh on M COMMAND…       runs a command on one, as root
 #   machines.sh beside COMMAND…     runs a command on this machine, in the network of the others
+#   machines.sh reboot M            reboots one into the newest kernel on its disk, and waits until it answers
 #   machines.sh kill M              pulls its plug
 #   machines.sh stop                ends all, and removes their disks and their network
 # Everything lies in .cache/machines, or where $MACHINES says. MEMORY (MiB), CORES and SYSTEM (see systems.sh) are those
@@ -88,7 +89,7 @@ on() {
     -o ControlMaster=auto -o "ControlPath=$folder/$m.ssh" -o ControlPersist=600 -o ServerAliveInterval=30 "root@$network.1${m#m}" "$@"
 }
 
-beside() { ip netns exec "$space" "$@"; }
+beside() { exec ip netns exec "$space" "$@"; }
 
 start() {
   tools
@@ -102,14 +103,16 @@ start() {
     [ -e "$m.disk" ] || disk_of "$m" root
     ip -n "$space" tuntap add "$m" mode tap 2> /dev/null || true
     ip -n "$space" link set "$m" master lan up
-    local second=()
+    local second=() kernel=kernel
+    [ ! -e "$m.kernel" ] || kernel=$m.kernel
     # Not NVMe as well: two controllers race for their numbers, and the kernel would take this disk for its root now and
     # then.
     [ ! -e bundle ] || second=(-drive "file=bundle,format=raw,if=virtio,readonly=on")
     # The cloud kernel has NVMe built in, so it needs no initrd.
     ip netns exec "$space" "$emulator" -nodefaults -daemonize -pidfile "$m.pid" -display none -serial "file:$m.console" \
       -machine "$board" -accel "$accelerator" -cpu "$processor" -smp "${CORES:-2}" -m "${MEMORY:-2048}" \
-      -kernel kernel -append "root=/dev/nvme0n1 rw console=$console quiet systemd.hostname=$m mitigations=off" \
+      -kernel "$kernel" "${emulator_options[@]}" \
+      -append "root=/dev/nvme0n1 rw console=$console quiet systemd.hostname=$m mitigations=off" \
       -drive "file=$m.disk,format=raw,if=none,id=disk,cache=unsafe" -device nvme,drive=disk,serial=disk "${second[@]}" \
       -netdev "tap,id=net,ifname=$m,script=no,downscript=no" -device "virtio-net-pci,romfile=,netdev=net,mac=52:54:00:00:00:0${m#m}" -device virtio-rng-pci
   done
@@ -127,12 +130,24 @@ kill_machine() {
   rm -f "$1.pid" "$1.ssh"
 }
 
+# There is no boot loader, so the emulator has to start again with the kernel. It ends at a reboot with -no-reboot.
+reboot() {
+  on "$1" cat /vmlinuz > "$1.kernel"
+  on "$1" systemd-run --quiet --on-active=1 --timer-property=AccuracySec=1 systemctl reboot
+  while [ -e "$1.pid" ]; do
+    if [ "$SECONDS" -gt 600 ]; then echo "$1 has not shut down" >&2; exit 1; fi
+    sleep 1
+  done
+  kill_machine "$1"
+  start "$1"
+}
+
 case ${1:-} in
-  image | installed | bundle | attach | start | on | beside) "$@" ;;
+  image | installed | bundle | attach | start | on | beside | reboot) "$@" ;;
   kill) kill_machine "$2" ;;
   stop)
     for m in m?.pid; do kill_machine "${m%.pid}"; done
-    rm -f m?.disk m?.console bundle
+    rm -f m?.disk m?.console m?.kernel bundle
     ip netns del "$space" 2> /dev/null || true
     ;;
   *) sed -n '2,/^set/s/^# \?//p' "$0"; exit 2 ;;

@@ -3,10 +3,12 @@
 #   prepared   Debian 13 with the programs that Shoal needs, and with servers for NFS and iSCSI
 #   rented     Debian 13 with Docker and an enabled ufw; apt has yet to install what Shoal needs
 #   arm64      Debian 12 for arm64, with the programs that Shoal needs
+#   outdated   Debian 12 with those programs, needrestart and a firewall; its disk has the packages of later releases
 system=${SYSTEM:-prepared}
 network=192.168.77
 release=trixie
 architecture=amd64
+emulator_options=()
 
 base=(systemd-sysv systemd-resolved udev dbus openssh-server procps kmod ca-certificates iproute2)
 for_shoal=(containerd runc containernetworking-plugins nftables conntrack socat wireguard-tools wireguard-go restic rsync)
@@ -25,7 +27,12 @@ case $system in
     packages=("${for_shoal[@]}" '?essential' apt mawk mount netbase)
     offered=(busybox-static)
     ;;
-  *) echo "SYSTEM must be prepared, rented or arm64" >&2; exit 2 ;;
+  outdated)
+    release=bookworm emulator_options=(-no-reboot)
+    packages=("${for_shoal[@]}" needrestart)
+    offered=(busybox-static)
+    ;;
+  *) echo "SYSTEM must be one of those at the top of systems.sh" >&2; exit 2 ;;
 esac
 packages+=("${base[@]}" "linux-image-cloud-$architecture")
 
@@ -42,13 +49,17 @@ make_system() {
   cp root/boot/vmlinuz-* kernel
 }
 
+debian_mirror() {
+  # shellcheck disable=SC2016 # apt-get expands it.
+  apt-get indextargets --format '$(REPO_URI)' 'Created-By: Packages' 'Origin: Debian' 'Label: Debian' | head -1
+}
+
 # bootstrap VARIANT [OPTION…]: fills `root` with the packages, and downloads those that are offered.
 bootstrap() {
   local variant=$1 mirror stage=customize
   shift
   [ "$variant" != extract ] || stage=extract
-  # shellcheck disable=SC2016 # apt-get expands it.
-  mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Created-By: Packages' 'Origin: Debian' 'Label: Debian' | head -1)
+  mirror=$(debian_mirror)
   # shellcheck disable=SC2016 # The shell of the hook expands them.
   local download='mkdir -p "$1/srv/packages/partial" && APT_CONFIG=$MMDEBSTRAP_APT_CONFIG \
     apt-get -qq -o "Dir::Cache::Archives=$1/srv/packages" --download-only install'
@@ -94,6 +105,58 @@ make_arm64() {
   : > root/etc/ssh/sshd_config
   mkdir -p root/etc/systemd/system/multi-user.target.wants
   ln -s /usr/lib/systemd/system/{ssh,systemd-networkd,systemd-resolved}.service root/etc/systemd/system/multi-user.target.wants
+}
+
+make_outdated() {
+  # Without KVM an upgrade would spend most of its time on files that nobody reads, and on waiting for the disk.
+  bootstrap minbase --dpkgopt=force-unsafe-io --aptopt='APT::Install-Recommends "false"' \
+    --dpkgopt=path-exclude=/usr/share/{doc,info,locale,man}/'*'
+  systemctl_there enable systemd-networkd nftables
+  # As docs/install.md advises.
+  systemctl_there disable containerd
+  # shellcheck disable=SC2016 # Perl reads it.
+  echo '$nrconf{restart} = "a";' > root/etc/needrestart/conf.d/automatic.conf
+  # Debian's file, which begins by deleting all rules, with nothing open but ssh and the ports of docs/install.md.
+  cat > root/etc/nftables.conf <<'RULES'
+flush ruleset
+table inet filter {
+  chain input {
+    type filter hook input priority filter; policy drop;
+    iif lo accept
+    ct state established,related accept
+    tcp dport { 22, 80, 443, 6443, 7447 } accept
+    udp dport 7447 accept
+  }
+  chain forward { type filter hook forward priority filter; policy drop; }
+}
+RULES
+  offer_release trixie full-upgrade
+  offer_release forky install containerd
+}
+
+# offer_release RELEASE APT-COMMAND…: makes /srv/RELEASE a repository of what the command would download from there.
+offer_release() {
+  local later=$1 repository=$PWD/root/srv/$1 work=$PWD/apt
+  shift
+  rm -rf "$work"
+  mkdir -p "$work/lists/partial" "$work/archives/partial" "$repository"
+  echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $(debian_mirror) $later main" > "$work/sources"
+  local apt=(apt-get -qq -o APT::Sandbox::User=root -o APT::Install-Recommends=false -o "Dir::Cache=$work"
+    -o "Dir::Etc::SourceList=$work/sources" -o Dir::Etc::SourceParts=/dev/null -o "Dir::State::Lists=$work/lists"
+    -o "Dir::State::Status=$PWD/root/var/lib/dpkg/status"
+    -o "Dir::State::Extended_States=$PWD/root/var/lib/apt/extended_states")
+  "${apt[@]}" -o APT::Update::Error-Mode=any update
+  "${apt[@]}" --download-only "$@"
+  # Decompressed here: that is the larger part of an emulated upgrade.
+  local package
+  for package in "$work"/archives/*.deb; do
+    echo 2.0 > "$work/debian-binary"
+    dpkg-deb --ctrl-tarfile "$package" > "$work/control.tar"
+    dpkg-deb --fsys-tarfile "$package" > "$work/data.tar"
+    ar rcS "$repository/$(basename "${package//%3a/.}")" "$work"/{debian-binary,control.tar,data.tar}
+  done
+  (cd "$repository" && dpkg-scanpackages . > Packages)
+  rm -r "$work"
 }
 
 configure_network() {

@@ -1,9 +1,10 @@
 // Whole machines for tests (machines.sh), with what is installed on them taken from this checkout. One without KVM is
 // seven times slower than the machine that it runs on, so nothing here is in a hurry.
-import { spawnSync } from 'node:child_process'
+import { type ChildProcessWithoutNullStreams, execFile, spawn, spawnSync } from 'node:child_process'
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { promisify } from 'node:util'
 import { makeArchive } from '../../node/cli/adding/archive.ts'
 import type { Processor } from '../../node/cli/adding/plan.ts'
 import { buildImage, busyboxRecipe, type ImageRecipe } from '../../node/cli/machines/images.ts'
@@ -37,7 +38,7 @@ function unlessUnconnected(kubectl: () => string): string | undefined {
 /** What the machines are like; machines.sh has the defaults. */
 export interface MachineOptions {
   /** See systems.sh. */
-  readonly system?: 'prepared' | 'rented' | 'arm64'
+  readonly system?: 'prepared' | 'rented' | 'arm64' | 'outdated'
   readonly cores?: number
   readonly memoryMiB?: number
 }
@@ -85,8 +86,14 @@ export class WholeMachines {
     this.#script(['image'])
     const archives = new Map(recipes.map((recipe, index) => [recipe, join(this.#folder, `image-${index}.tar`)]))
     for (const [recipe, archive] of archives) await buildImage(recipe, archive, join(project, '.cache/packages'))
-    this.#script(['installed', name, ...archives.values()])
-    this.#boot([name])
+    this.startAllInstalled([name], [...archives.values()])
+  }
+
+  /** The same for several machines at once, with archives of images. */
+  startAllInstalled(names: readonly string[], archives: readonly string[]): void {
+    this.#script(['image'])
+    for (const name of names) this.#script(['installed', name, ...archives])
+    this.#boot(names)
   }
 
   /**
@@ -120,6 +127,26 @@ export class WholeMachines {
   /** Runs a command on a machine, as root; answers what it printed. */
   run(name: string, command: string, input?: string | Buffer): string {
     return this.#script(['on', name, command], input)
+  }
+
+  /** The same while this process goes on, as for visitors. */
+  runAsync(name: string, command: string): Promise<string> {
+    return this.#scriptAsync(['on', name, command])
+  }
+
+  /** Runs a program of this machine in the network of the others; answers what it printed. */
+  runBeside(...command: readonly string[]): Promise<string> {
+    return this.#scriptAsync(['beside', ...command])
+  }
+
+  /** Starts such a program, which the caller ends. */
+  spawnBeside(...command: readonly string[]): ChildProcessWithoutNullStreams {
+    return spawn(script, ['beside', ...command], { env: this.#environment })
+  }
+
+  /** Reboots a machine of the system `outdated` into the newest kernel that it has installed. */
+  async reboot(name: string): Promise<void> {
+    await this.#scriptAsync(['reboot', name])
   }
 
   /** Installs Shoal from the second disk. */
@@ -161,5 +188,9 @@ export class WholeMachines {
 
   #script(args: readonly string[], input?: string | Buffer): string {
     return must(script, args, input, this.#environment)
+  }
+
+  async #scriptAsync(args: readonly string[]): Promise<string> {
+    return (await promisify(execFile)(script, args, { env: this.#environment, maxBuffer: 1 << 26 })).stdout
   }
 }

@@ -10,11 +10,15 @@ import { WebSocket } from 'ws'
 import type { Visit } from './outcome.ts'
 import { host } from './project.ts'
 
-const requestEveryMs = 250
-/** A request that takes longer has failed. */
-const timeoutMs = 5_000
-/** A download takes 8 seconds. */
-const downloadTimeoutMs = 8_000 + timeoutMs
+/** How much visitors ask of the machines. */
+export interface Pace {
+  readonly requestEveryMs: number
+  /** A request that takes longer has failed. */
+  readonly timeoutMs: number
+}
+
+const usualPace: Pace = { requestEveryMs: 250, timeoutMs: 5_000 }
+const downloadMs = 8_000
 
 let lastRow = 0
 
@@ -26,10 +30,12 @@ export class Visitors {
   readonly #fresh = new Agent()
   readonly #pending = new Set<Promise<boolean>>()
   readonly #loops: readonly Promise<void>[]
+  readonly #pace: Pace
   #isStopped = false
 
   /** `dial` opens a connection to port 443 of the machine through which they come. */
-  constructor(dial: () => Socket, certificate: string) {
+  constructor(dial: () => Socket, certificate: string, pace = usualPace) {
+    this.#pace = pace
     const secureContext = createSecureContext({ ca: certificate })
     for (const agent of [this.#kept, this.#fresh]) {
       agent.createConnection = () => connect({ socket: dial(), servername: host, secureContext })
@@ -37,7 +43,7 @@ export class Visitors {
     this.#loops = [
       this.#repeat(() => void this.#visit('read', this.#request('GET', '/read', this.#kept))),
       this.#repeat(() => void this.#visit('write', this.#write())),
-      this.#repeat(() => this.#visit('download', this.#request('GET', '/download', this.#fresh, downloadTimeoutMs))),
+      this.#repeat(() => this.#visit('download', this.#request('GET', '/download', this.#fresh, downloadMs))),
       this.#repeat(() => this.#chat()),
     ]
   }
@@ -59,7 +65,7 @@ export class Visitors {
   async #repeat(step: () => unknown): Promise<void> {
     while (!this.#isStopped) {
       await step()
-      await sleep(requestEveryMs)
+      await sleep(this.#pace.requestEveryMs)
     }
   }
 
@@ -79,7 +85,8 @@ export class Visitors {
     return ended
   }
 
-  async #request(method: string, path: string, agent: Agent, withinMs = timeoutMs): Promise<string> {
+  async #request(method: string, path: string, agent: Agent, takesMs = 0): Promise<string> {
+    const withinMs = takesMs + this.#pace.timeoutMs
     const outgoing = request({ host, method, path, agent, signal: AbortSignal.timeout(withinMs) }).end()
     const [response] = await once(outgoing, 'response')
     outgoing.on('error', (error) => response.destroy(error))
@@ -96,6 +103,7 @@ export class Visitors {
 
   /** One WebSocket, until it ends. It has not failed if the application closes it in order, as when its Pod moves. */
   async #chat(): Promise<void> {
+    const { requestEveryMs, timeoutMs } = this.#pace
     const socket = new WebSocket(`wss://${host}/`, { agent: this.#fresh })
     const closed = once(socket, 'close').then(([code]) => {
       if (code !== 1001) throw new Error(`closed with ${code}`)

@@ -9,8 +9,9 @@ const downloadChunks = 32
 const chunk = Buffer.alloc(16_384, 'x')
 const chunkEveryMs = 250
 const goingAway = 1001
+const connectSeconds = Number(process.env['PGCONNECT_TIMEOUT'] ?? 3)
 
-const connect = () => postgres({ max: 2, connect_timeout: 3, fetch_types: false, backoff: () => 0 })
+const connect = () => postgres({ max: 2, connect_timeout: connectSeconds, fetch_types: false, backoff: () => 0 })
 
 /** Reads use connections that stay open. */
 const pool = connect()
