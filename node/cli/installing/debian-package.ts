@@ -17,7 +17,17 @@ import { replaceFile } from '../../platform/files/atomic-write.ts'
 import { runCommand } from '../../platform/processes.ts'
 import { bundleFailed } from '../errors.ts'
 import type { Progress } from '../progress.ts'
-import { defaults, fillProgram, logindConfig, logindFile, place, runtimeConfig, units } from './machine-files.ts'
+import {
+  defaults,
+  fillProgram,
+  logindConfig,
+  logindFile,
+  needrestartConfig,
+  needrestartFile,
+  place,
+  runtimeConfig,
+  units,
+} from './machine-files.ts'
 import { unitFile } from './units.ts'
 
 export interface DebianPackageOptions {
@@ -101,6 +111,8 @@ export async function makeDebianPackage(
     put('etc/default/shoal', defaults)
     put('etc/shoal/containerd.toml', runtimeConfig('/usr/lib/cni'))
     put(`usr/lib/${logindFile}`, logindConfig)
+    // Not a conffile, so that it goes with the units.
+    put(needrestartFile, needrestartConfig)
     mkdirSync(join(root, 'usr/lib/systemd/system'), { recursive: true })
     for (const unit of units) copyFileSync(unitFile(project, unit), join(root, 'usr/lib/systemd/system', unit))
     mkdirSync(join(root, 'usr/bin'))

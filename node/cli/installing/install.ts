@@ -18,7 +18,9 @@ import { badArgument, daemonUnreachable, installedByApt, installFailed, updateUn
 import type { Progress } from '../progress.ts'
 import { comesBack } from './coming-back.ts'
 import { makeDebianPackage } from './debian-package.ts'
-import { defaults, fillProgram, logindConfig, logindFile, place, runtimeConfig, units } from './machine-files.ts'
+import {
+  defaults, fillProgram, logindConfig, logindFile, needrestartConfig, needrestartFile, place, runtimeConfig, units,
+} from './machine-files.ts'
 import { unitFile } from './units.ts'
 import { type ProxySources, takeAuthorities, takeProxy } from './proxy.ts'
 import { removeCopy, replaceCopy } from './replacing.ts'
@@ -72,6 +74,8 @@ export async function install(options: InstallOptions, progress: Progress): Prom
   if (!existsSync(under('/etc/default/shoal'))) write(under('/etc/default/shoal'), defaults)
   mkdirSync(dirname(under(`/etc/${logindFile}`)), { recursive: true })
   write(under(`/etc/${logindFile}`), logindConfig)
+  mkdirSync(dirname(under(needrestartFile)), { recursive: true })
+  write(under(needrestartFile), needrestartConfig)
   placeUnits(under)
   progress.step('the command, the configuration and the units are written')
   const runs = options.root === '/' && existsSync('/run/systemd/system')

@@ -29,6 +29,14 @@ export const logindConfig = `# Shoal's Pods get this long to stop before the mac
 InhibitDelayMaxSec=300
 `
 
+/** needrestart reads it, also if it is installed after Shoal. */
+export const needrestartFile = 'etc/needrestart/conf.d/shoal.conf'
+
+/** Its text, which is Perl. */
+export const needrestartConfig = String.raw`# Shoal restarts its own services after an update, one node at a time.
+$nrconf{override_rc}{qr(^shoal(-containerd|-warden|-shutdown)?\.service$)} = 0;
+`
+
 /** Text of /etc/default/shoal until somebody changes it. */
 export const defaults = `# Options of the Shoal daemon, read by shoal.service; docs/options.md in ${place} has all of them. After a change:
 #   systemctl restart shoal

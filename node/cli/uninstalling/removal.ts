@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path'
 import { daemonOptions } from '../../config/options.ts'
 import { mountPoints } from '../../platform/files/mount-points.ts'
 import { runCommand } from '../../platform/processes.ts'
-import { logindFile, place, units } from '../installing/machine-files.ts'
+import { logindFile, needrestartFile, place, units } from '../installing/machine-files.ts'
 import { removeCopy } from '../installing/replacing.ts'
 import { uninstallFailed } from './errors.ts'
 
@@ -66,6 +66,7 @@ async function removeInstalledFiles(): Promise<void> {
   for (const unit of units)
     for (const folder of ['multi-user.target.wants', '.']) rmSync(join(unitFolder, folder, unit), { force: true })
   rmSync(join('/etc', logindFile), { force: true })
+  rmSync(join('/', needrestartFile), { force: true })
   removeLinkInto(place, '/usr/local/bin/shoal')
   if (!existsSync(join(place, '.git'))) removeCopy(place)
   if (existsSync('/run/systemd/system')) await must('reload systemd', 'systemctl', 'daemon-reload')
