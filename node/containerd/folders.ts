@@ -41,3 +41,6 @@ export const blobsIn = (layout: string): string => join(layout, 'blobs/sha256')
 
 /** The path of a blob, relative to its layout. */
 export const blobPath = (digest: string): string => join('blobs', digest.replace(':', '/'))
+
+/** Whatever starts Shoal's own containerd, and starts it again when it ends, writes its process id here. */
+export const pidFileBeside = (socket: string): string => join(socket, '../shoal-runtime.pid')

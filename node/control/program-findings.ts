@@ -4,6 +4,7 @@ import { onNodes, type ReportedFinding, warning } from '../base/findings/finding
 import { portableFormat, repositoriesOf } from '../copies/api.ts'
 import type { Node, PersistentVolume } from '../objects/generated/core-v1.ts'
 import { programFindings, someNames } from '../programs/model/findings.ts'
+import { restartFindings } from '../programs/model/restarts.ts'
 import { hasOldRestic, versionsOf } from '../programs/model/versions.ts'
 import { surveyPrograms } from '../programs/survey.ts'
 
@@ -32,7 +33,12 @@ export function withPrograms(
     const versions = versionsOf(node)
     return versions === undefined ? [] : [{ machine: nameOf(node), versions }]
   })
-  const findings = [...report.findings, ...programFindings(programs), ...formatFindings(nodes, volumes)]
+  const findings = [
+    ...report.findings,
+    ...programFindings(programs),
+    ...restartFindings(nodes),
+    ...formatFindings(nodes, volumes),
+  ]
   return { ...report, findings, programs }
 }
 

@@ -25,6 +25,9 @@ import { clusterNetworks } from '../objects/services/cluster-networks.ts'
 import { keepDirect } from '../platform/outside/route.ts'
 import type { Transport } from '../client/types.ts'
 import { ProgramReporter } from '../programs/reporter.ts'
+import { RestartWatch } from '../programs/restarts/watch.ts'
+import { isUpgrading } from '../peer/records.ts'
+import { absenceHindrance } from '../upgrade/machines.ts'
 import { Copying } from '../copies/on-demand.ts'
 import { listsImage } from '../kubelet/images/names.ts'
 import { createKubelet } from '../kubelet/kubelet.ts'
@@ -279,7 +282,7 @@ export async function runMachine(
       networkReady: () => network.ready(),
       whenReachable: relays.whenRelayed,
       place: () => location.nodePlace(),
-      annotations: () => ({ ...programs.annotations, ...addressAnnotations() }),
+      annotations: () => ({ ...programs.annotations, ...restarts.annotations, ...addressAnnotations() }),
       amendNode: (status, old) => {
         const disk = peer.agreed.disks.of(peer.peerId)
         return withMachineState(withClientsFeature(status), old, {
@@ -336,6 +339,18 @@ export async function runMachine(
     logger: logger.child('kubelet'),
     changed: () => kubelet.reportNode(),
   })
+  const restarts: RestartWatch = new RestartWatch({
+    clock,
+    logger: logger.child('daemon'),
+    nodeName: name,
+    criEndpoint: options.criEndpoint,
+    cgroupRoot: options.cgroupRoot,
+    runtime: cri,
+    ownNode: () => nodeCache.get(name),
+    cluster: () => ({ nodes: nodeCache.list(), isTrusted: trust.isFullPeer }),
+    hindrance: () => absenceHindrance(name, upgrader.machines(), isUpgrading(store)),
+    changed: () => kubelet.reportNode(),
+  })
   avoidOomKiller()
   await run(kubelet)
   await run(relays)
@@ -344,6 +359,7 @@ export async function runMachine(
   await run(vote)
   await run(shutdown)
   await run(upgrader)
+  await run(restarts)
   const imageKeeper = await run(
     new ImageKeeper(
       { store: kubelet.images, peers: imagePeers, named: api.namedImages, clock, logger: logger.child('daemon') },

@@ -12,6 +12,7 @@ import type { Logger } from '../base/logger.ts'
 import type { Counter, Metrics } from '../base/metrics.ts'
 import { type Program, programAt, startDetached } from '../platform/detached/program.ts'
 import { expecting, ifMissing } from '../platform/failures.ts'
+import { replacedLibraries } from '../platform/kernel/replaced-files.ts'
 import { commandLine, hasEnded, killProcess, processorWaitMs } from '../platform/process-table.ts'
 import { edgeFailed } from '../network/errors.ts'
 import type { IngressProxy, IngressReport } from '../ingress/proxy/host.ts'
@@ -65,6 +66,7 @@ export class EdgeSupervisor {
   #retry: Timer | undefined
   #failures = 0
   #failuresSinceServing = 0
+  #hasGreeted = false
   #hasOwnBuildStarted = false
   #isTakeoverDue = false
   #isStopped = false
@@ -248,7 +250,10 @@ export class EdgeSupervisor {
   #greet(connection: Connection, { identity, servesDns, servesIngress }: Hello): void {
     this.#hasServedDns ||= servesDns
     this.#hasEarlierTable ||= servesIngress
-    connection.takesTables = identity === this.#identity
+    // It outlives the daemon's restart, by which the fix of a library is to reach both.
+    const isOutdated = !this.#hasGreeted && replacedLibraries(connection.pid).length > 0
+    this.#hasGreeted = true
+    connection.takesTables = identity === this.#identity && !isOutdated
     this.#hasOwnBuildStarted ||= connection.takesTables
     this.#isTakeoverDue ||= servesDns && !connection.takesTables
     if (connection.takesTables) this.#events.emit('connected')

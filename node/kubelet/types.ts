@@ -78,7 +78,7 @@ export interface KubeletDeps {
   /** Adds to the Node's status what only the daemon knows of the machine. */
   readonly amendNode?: (status: NodeStatus, old: NodeStatus | undefined) => NodeStatus
   /** Further annotations of the Node. */
-  readonly annotations?: () => { readonly [name: string]: string }
+  readonly annotations?: () => { readonly [name: string]: string | null }
   /** While the machine shuts down, nothing starts. */
   readonly isShuttingDown: () => boolean
 }

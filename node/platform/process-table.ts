@@ -41,9 +41,12 @@ export function hasEnded(pid: number): boolean {
 }
 
 /** Sends SIGKILL; that the process has ended by itself meanwhile is no failure. */
-export function killProcess(pid: number): void {
+export const killProcess = (pid: number): void => signalProcess(pid, 'SIGKILL')
+
+/** The same with any signal. */
+export function signalProcess(pid: number, signal: NodeJS.Signals): void {
   try {
-    process.kill(pid, 'SIGKILL')
+    process.kill(pid, signal)
   } catch (error) {
     if (!(error instanceof Error && 'code' in error && error.code === 'ESRCH')) throw error
   }

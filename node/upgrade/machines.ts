@@ -55,6 +55,15 @@ export function majorityHindrance(machine: Machine, machines: readonly Machine[]
   return `the other voters would have no quorum${missing.length === 0 ? '' : ` without ${missing.join(', ')}`}`
 }
 
+/** Why a machine should not be away even for a moment, unless it must; undefined if it may. */
+export function absenceHindrance(name: string, machines: readonly Machine[], isUpgrading: boolean): string | undefined {
+  if (isUpgrading) return 'an upgrade is under way'
+  const rebooting = machines.find(({ reboots }) => reboots === true)
+  if (rebooting !== undefined) return `it is the turn of ${rebooting.name} to reboot`
+  const machine = machines.find((one) => one.name === name)
+  return machine === undefined ? undefined : majorityHindrance(machine, machines)
+}
+
 export interface Choice {
   readonly machines: readonly Machine[]
   /** Those that could go now. */

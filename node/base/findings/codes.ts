@@ -49,6 +49,8 @@ export const findingCodes = {
     'memory-pressure': 'The node evicts Pods to free memory.',
     'pid-pressure': 'The node evicts Pods because it has too many processes.',
     'node-pressure': 'An add-on reports another kind of pressure in a condition of the Node.',
+    'program-restart-failed': 'A program that was replaced on disk does not work since its restart.',
+    'program-restart-held': 'A program was replaced on disk, and cannot be restarted yet.',
     'program-unusable': 'A program that Shoal needs is missing, broken or too old.',
     'reboot-failed': "The node's scheduled reboot failed.",
     'reboot-overdue': 'The node is not back from its reboot, which blocks the reboots of others.',

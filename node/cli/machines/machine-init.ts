@@ -3,9 +3,11 @@
 // Pure text; the yard writes and runs it.
 import { dirname, join } from 'node:path'
 import { doNotStartStatus } from '../../containerd/errors.ts'
+import { pidFileBeside } from '../../containerd/folders.ts'
 import { daemonFlags } from '../../platform/memory/node-flags.ts'
 import { alwaysDirect } from '../../platform/outside/proxy-settings.ts'
 import { quoted } from '../../platform/standing-shells.ts'
+import { machineFolders } from './containerd-config.ts'
 import type { MachineLayout, YardConfig } from './layout.ts'
 
 /** Ten times the weight of an ordinary program. */
@@ -61,7 +63,10 @@ ahead() {
 
 runtime() {
   ${shoal('runtime-repair', '/var/lib/containerd')}
-  [ $? != ${doNotStartStatus} ] && containerd -c ${quoted(machine.containerdConfig)}
+  [ $? != ${doNotStartStatus} ] && (
+    echo $BASHPID > ${pidFileBeside(machineFolders.socket)}
+    exec containerd -c ${quoted(machine.containerdConfig)}
+  )
 }
 NO_PROXY="\${NO_PROXY:-\${no_proxy:-}},${alwaysDirect.join(',')}" supervise containerd runtime &
 (

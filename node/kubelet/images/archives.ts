@@ -58,7 +58,6 @@ export class Archives {
   readonly #deps: ArchivesDeps
   readonly #options: ArchivesOptions
   readonly #refused: Counter<'cause'>
-  #knownFlags: Promise<readonly string[]> | undefined
   #arriving = 0
   #leaving = 0
 
@@ -310,12 +309,11 @@ export class Archives {
   /**
    * Flags for import and export, which keep newer ctr programs from using the transfer service. Kubernetes' side of
    * containerd 1.7 never hears of such an import. With containerd 2, such an export can be truncated without an error.
+   * It is asked each time, for the program may have been upgraded.
    */
-  #flags(): Promise<readonly string[]> {
-    this.#knownFlags ??= this.#ctr('import', '--help').then(({ stdout }) =>
-      /--local\b/.test(stdout) ? ['--local'] : [],
-    )
-    return this.#knownFlags
+  async #flags(): Promise<readonly string[]> {
+    const { stdout } = await this.#ctr('import', '--help')
+    return /--local\b/.test(stdout) ? ['--local'] : []
   }
 
   /** Without a limit: how long an import takes depends on the image and the disk. */

@@ -36,7 +36,7 @@ export interface AgentDeps {
   /** Adds what only the daemon knows of the machine. */
   readonly amendNode?: (status: NodeStatus, old: NodeStatus | undefined) => NodeStatus
   /** Further annotations of the Node. */
-  readonly annotations?: () => { readonly [name: string]: string }
+  readonly annotations?: () => { readonly [name: string]: string | null }
   /** What device plugins bring to the machine. */
   readonly devices: () => DeviceAmounts
   /** What the machine has left, and is short of. */
