@@ -39,7 +39,10 @@ ahead() {
 
 runtime() {
   '/n/node' '--no-memory-protection-keys' '--v8-pool-size=1' '--expose-gc' '--flush-baseline-code' '--scavenger-max-new-space-capacity-mb=8' '--heap-growing-percent=50' '--invocation-count-for-turbofan=60000' '/s/main.ts' 'runtime-repair' '/var/lib/containerd'
-  [ $? != 75 ] && containerd -c '/h/m1/containerd.toml'
+  [ $? != 75 ] && (
+    echo $BASHPID > /run/containerd/shoal-runtime.pid
+    exec containerd -c '/h/m1/containerd.toml'
+  )
 }
 NO_PROXY="${NO_PROXY:-${no_proxy:-}},localhost,.svc,.cluster.local,127.0.0.0/8,10.0.0.0/8,172.16.0.0/12,192.168.0.0/16,100.64.0.0/10,169.254.0.0/16,198.18.0.0/15,::1/128,fc00::/7,fe80::/10" supervise containerd runtime &
 (
