@@ -3,6 +3,7 @@
 // the Node says what works, and a Pod that needs more does not start. Each message names the cause, and in its last
 // sentence the remedy. Pure.
 import type { Pod } from '../objects/generated/core-v1.ts'
+import { networkSettingsFeature } from '../objects/docker/network-settings.ts'
 import { declaredFeatures as kubeletFeatures } from '../objects/pods/declared-features.ts'
 import type { RuntimeHandler, RuntimeHealth } from './runtime/types.ts'
 import { specOf } from './view.ts'
@@ -84,6 +85,10 @@ export function usableHandlers(platform: Platform): readonly RuntimeHandler[] {
   })
 }
 
-/** The Node's `declaredFeatures`, sorted. `ImageVolume` is Shoal's addition: Kubernetes has no field that tells it. */
+/** The Node's `declaredFeatures`, sorted. The first two are Shoal's additions: Kubernetes has no field for them. */
 export const declaredFeatures = (platform: Platform): readonly string[] =>
-  [...(mountsImages(platform) ? ['ImageVolume'] : []), ...Object.values(kubeletFeatures)].toSorted()
+  [
+    ...(mountsImages(platform) ? ['ImageVolume'] : []),
+    networkSettingsFeature,
+    ...Object.values(kubeletFeatures),
+  ].toSorted()

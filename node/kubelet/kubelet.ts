@@ -46,6 +46,7 @@ import { identityOf, specOf } from './view.ts'
 import { PluginWatcher } from './plugins/plugin-watcher.ts'
 import { PodWorker } from './pod/worker.ts'
 import { podsRunning } from './metrics.ts'
+import { closedPortsOf } from './probes/closed-ports.ts'
 import { probeMetricsText } from './probes/metrics-text.ts'
 import { Relist } from './relist.ts'
 import { Allocations } from './resize/allocations.ts'
@@ -406,6 +407,7 @@ class NodeKubelet implements Kubelet {
       podCgroups: this.#cgroups,
       cgroups: this.#options.rootless ? undefined : this.#machine?.cgroups,
       userRanges: this.#userRanges,
+      closedPorts: closedPortsOf(pod, this.#options.dataDirectory),
       longestBackOffMs: this.#options.maxRestartDelaySeconds * 1000,
       hostAddresses: () => this.#options.addresses,
       startSlot: (run, addresses) => (addresses.length === 0 ? this.#starts.sandbox(run) : this.#wishes.run(() => this.#starts.sandbox(() => {

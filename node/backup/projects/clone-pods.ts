@@ -11,7 +11,7 @@ import {
 import type { Container, PodSpec, PodTemplateSpec, Volume, VolumeMount } from '../../objects/generated/core-v1.ts'
 import { isolatedLabel } from '../../objects/services/isolated.ts'
 import { optionalInitAnnotation } from '../../objects/pods/optional-init.ts'
-import { securityViolations } from '../../objects/pods/security-levels.ts'
+import { safeSysctls, securityViolations } from '../../objects/pods/security-levels.ts'
 import { isDataPath } from '../../objects/volumes/data-paths.ts'
 import { type HostFolder, isInFolder } from '../../objects/volumes/host-folders.ts'
 import { nestedEntry } from '../../objects/volumes/replacement.ts'
@@ -107,12 +107,13 @@ function cloneContainer(container: Container, volumes: readonly Volume[], folder
   }
 }
 
-/** The template with claims for its host folders, without host ports and devices, and with the lowest priority. */
+/** The template with claims for its host folders, the lowest priority, and no host ports, devices or unsafe sysctls. */
 export function cloneTemplate(
   { metadata, spec = { containers: [] } }: PodTemplateSpec,
   all: readonly FolderClaim[],
 ): PodTemplateSpec {
-  const { volumes = [] } = spec
+  const { volumes = [], securityContext } = spec
+  const sysctls = securityContext?.sysctls?.filter(({ name }) => safeSysctls.includes(name))
   const pinned = spec.nodeName ?? pinnedMachine(spec)
   const folders = all.filter(({ node }) => node === (pinned ?? node))
   const clone = (container: Container): Container => {
@@ -132,6 +133,7 @@ export function cloneTemplate(
     spec: {
       ...spec,
       ...containers,
+      ...(sysctls === undefined ? {} : { securityContext: { ...securityContext, sysctls } }),
       volumes: [...volumes.filter(({ name, hostPath }) => hostPath === undefined || mounted.has(name)), ...claims],
       priorityClassName: clonePriority.metadata.name,
       priority: undefined,

@@ -13,7 +13,7 @@ import type { ObjectMeta } from '../../objects/generated/meta-v1.ts'
 import { outerAddress, readyAddresses } from '../../objects/node-address.ts'
 import { isPodActive, isPodReady } from '../../objects/pods/lifecycle.ts'
 import { allowsSite } from '../../objects/services/allowed-clients.ts'
-import { portRefusals } from '../../objects/services/taken-ports.ts'
+import { type PortRefusal, portRefusals } from '../../objects/services/taken-ports.ts'
 import { domainOf, scopeAnnotation } from '../../public-dns/model/status.ts'
 import { ingressCertificate } from '../../why/ingress.ts'
 import { type Item, kinds } from '../../why/kinds.ts'
@@ -88,21 +88,31 @@ async function awaitSites(
   }
 }
 
-async function refusalOf(
+/** What the nodes say of those ports of a Service or Pod that something else has. */
+export async function refusalsOf(
   { client, clock }: Connection,
   { namespace = '', uid = '' }: ObjectMeta,
+): Promise<readonly PortRefusal[]> {
+  // A service that was renamed had the port until the end of this deployment.
+  const ifCurrent = async (refusal: PortRefusal): Promise<readonly PortRefusal[]> => {
+    const [home, holder] = refusal.service.split('/')
+    if (holder === undefined || home !== namespace) return [refusal]
+    return client
+      .resource(services)
+      .get(holder, namespace)
+      .then(() => [refusal], ifNotFound([]))
+  }
+  const refusals = portRefusals(await eventsOf(client, namespace, uid), clock.wallMs())
+  return (await Promise.all(refusals.map(ifCurrent))).flat()
+}
+
+async function refusalOf(
+  connection: Connection,
+  owner: ObjectMeta,
   { port, protocol }: PublishedPort,
 ): Promise<string | undefined> {
-  const refusals = portRefusals(await eventsOf(client, namespace, uid), clock.wallMs())
-  const { message, service = '' } = refusals.findLast((one) => one.port === `${port}/${protocol}`) ?? {}
-  // A service that was renamed had the port until the end of this deployment.
-  const [home, holder] = service.split('/')
-  return holder === undefined || home !== namespace
-    ? message
-    : client
-        .resource(services)
-        .get(holder, namespace)
-        .then(() => message, ifNotFound(undefined))
+  const refusals = await refusalsOf(connection, owner)
+  return refusals.findLast((one) => one.port === `${port}/${protocol}`)?.message
 }
 
 /** Where a service runs, with its active Pods. */

@@ -17,7 +17,7 @@ function noteOf(pod: Pod): readonly string[] {
   const port = spec?.containers[0]?.readinessProbe?.tcpSocket?.port
   const cause = `${metadata.labels?.[serviceLabel]} did not open port ${port}`
   const effect = `it received no connections for ${waitMs / 1000} s after its start`
-  return [`warning: ${cause}, so ${effect}. To avoid that wait, add a healthcheck.`]
+  return [`warning: ${cause}, so ${effect}. Until it opens the port, its next starts on that node do not wait.`]
 }
 
 /** A warning for each such service among these Pods. */

@@ -16,6 +16,7 @@ import { lostHostWarnings } from './concerns.ts'
 import { withConnection } from './connection.ts'
 import type { ProjectFlags, RollbackFlags } from './flags.ts'
 import { projectNamespace } from './project-name.ts'
+import { takenPortWarnings } from './taken-ports.ts'
 import { deployDeps, timeoutMsOf, untilInterrupted } from './watching.ts'
 
 /** The images, variables and secrets that differ from those of the revision before. */
@@ -81,6 +82,7 @@ export function runRollback(context: CliContext, argument: string | undefined, f
     await fixAllow(context, connection.client, namespace)
     const left = new Set(conversion.objects.map(keyOf))
     for (const warning of lostAnnotations(live.filter((object) => !left.has(keyOf(object))))) context.err(warning)
+    for (const warning of await takenPortWarnings(connection, namespace)) context.err(warning)
     if (unwell.length > 0) throw servicesUnwell.make({ services: unwell })
     context.out(`${namespace} ${hasChanged ? 'is rolled back to' : 'already runs'} revision ${revision}.`)
     return 0

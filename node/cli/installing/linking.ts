@@ -37,6 +37,7 @@ const modules = {
   start: 'node/start.ts',
   probe: 'node/network/probe/entry.ts',
   relay: 'node/edge/ipv6-relay/entry.ts',
+  resolver: 'node/kubelet/docker/resolver/entry.ts',
   passwords: 'node/ingress/proxy/annotated/password-worker.ts',
   proxy: 'node/ingress/proxy/threads/worker.ts',
 } as const
@@ -50,6 +51,7 @@ const threads = {
   [scripts['log-writer']]: 'log-writer.cjs',
   [scripts.edge]: 'edge.cjs',
   [modules.relay]: 'relay.js',
+  [modules.resolver]: 'resolver.js',
   [modules.passwords]: 'passwords.js',
   [modules.proxy]: 'proxy.js',
 }

@@ -71,7 +71,10 @@ function volumeOf(key: string, field: Field): Volume {
 function networkOf(key: string, field: Field, { findings }: Reading): Network {
   const driver = field.get('driver')
   if (!['bridge', 'overlay', 'default'].includes(driver.text() ?? 'bridge')) {
-    findings.warn(driver.origin, 'has no effect: all services are in the network of the cluster')
+    const remedy =
+      'to be reached from the LAN, use `ports`, or `network_mode: host` for broadcasts and DHCP; ' +
+      'for an address of its own, use a LoadBalancer Service with an address pool'
+    findings.warn(driver.origin, `has no effect: all services are in the network of the cluster; ${remedy}`)
   }
   return {
     ...resourceOf(key, field),

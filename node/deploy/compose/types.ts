@@ -190,6 +190,8 @@ export interface Deploy {
   /** Undefined if the file does not say. */
   readonly restart: 'no' | 'on-failure' | 'always' | undefined
   readonly maxAttempts: number | undefined
+  /** `x-shoal.restart_unhealthy`: how long a container may be unhealthy. Undefined: it is never restarted for that. */
+  readonly maxUnhealthySeconds?: number | undefined
   readonly endpointMode: 'vip' | 'dnsrr'
   readonly labels: Readonly<Record<string, string>>
 }
@@ -245,6 +247,9 @@ export interface Service extends Written {
   readonly aliases: readonly string[]
   readonly hostname: string | undefined
   readonly extraHosts: readonly { readonly name: string; readonly address: string }[]
+  /** The names in `extra_hosts` that stand for `host-gateway`. */
+  readonly hostGatewayNames: readonly string[]
+  readonly dnsServers: readonly string[]
   readonly dnsSearch: readonly string[]
   readonly dnsOptions: readonly string[]
   readonly mounts: readonly Mount[]

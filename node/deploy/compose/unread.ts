@@ -22,6 +22,11 @@ const refuse = (text: string, ...patterns: readonly (readonly string[])[]): Rule
   patterns: patterns.flat(),
 })
 
+/** Why a container gets no Docker socket, and what replaces the programs that need one. */
+export const withoutDocker =
+  'the cluster has no Docker API; use x-shoal.host instead of a proxy, x-shoal.restart_unhealthy instead of Autoheal, ' +
+  '`shoal deploy --pull` instead of Watchtower, and `shoal dashboard` instead of Portainer'
+
 const rules: readonly Rule[] = [
   {
     verdict: 'ignore',
@@ -58,7 +63,6 @@ const rules: readonly Rule[] = [
     ofService('gpus.device_ids gpus.options'),
     below('services.*.deploy.resources.reservations.devices', 'device_ids options'),
   ),
-  warn('has no effect: the name servers of the machines answer for names outside the cluster', ofService('dns')),
   warn(
     'has no effect: the cluster gives out the addresses, so use the names of services',
     ofService('mac_address'),
@@ -69,7 +73,7 @@ const rules: readonly Rule[] = [
     below('networks.*', 'ipam driver_opts'),
   ),
   warn('has no effect: a service of another project is found as SERVICE.PROJECT', ofService('external_links')),
-  warn('has no effect: the cluster has no Docker', ofService('use_api_socket')),
+  warn(`has no effect: ${withoutDocker}`, ofService('use_api_socket')),
   warn(
     'has no effect: the cluster starts a container again with growing pauses',
     below('services.*.deploy.restart_policy', 'delay window'),

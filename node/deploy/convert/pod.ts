@@ -13,6 +13,7 @@ import { optionalInitAnnotation } from '../../objects/pods/optional-init.ts'
 import type { Origin, Service } from '../compose/types.ts'
 import type { Converting } from './converting.ts'
 import { dockerAnnotations, getsDockerDefaults } from './docker/defaults.ts'
+import { networkSettingsOf, withoutPostponed } from './docker/network-settings.ts'
 import { environmentOf, literal } from './environment.ts'
 import { imageOf, imagePullPolicyOf, pullSecretsOf } from './images.ts'
 import { objectName, quantityOf, unlessBlank, unlessEmpty } from './names.ts'
@@ -26,6 +27,9 @@ import { fillerName, podVolumes, withPlainFolders } from './storage/pod-volumes.
 
 /** How long an old Pod goes on serving, until every proxy has heard that it ends. */
 const drainSeconds = 5
+
+/** Kubernetes and the C libraries take no more. */
+const maxNameservers = 3
 
 /** All that was decided about a service. */
 export interface ServicePlan extends Neighbourhood {
@@ -157,12 +161,17 @@ function namesOf(
     const [name = '', value] = option.split(':')
     return { name, value }
   })
+  const isOnHost = service.networkMode === 'host'
+  // As in Docker, a container in the host's network asks its DNS servers directly, and finds no services then.
+  const nameservers = isOnHost ? unlessEmpty(service.dnsServers.slice(0, maxNameservers)) : undefined
+  const hostPolicy = nameservers === undefined ? 'ClusterFirstWithHostNet' : 'None'
   return {
     hostname,
     hostAliases: unlessEmpty(hostAliasesOf(service, hostname, converting)),
-    dnsPolicy: service.networkMode === 'host' ? 'ClusterFirstWithHostNet' : undefined,
+    dnsPolicy: isOnHost ? hostPolicy : undefined,
     dnsConfig: unlessBlank({
-      searches: unlessEmpty(service.dnsSearch.filter((domain) => domain !== '.')),
+      nameservers,
+      searches: unlessEmpty(service.dnsSearch),
       options: unlessEmpty(options),
     }),
   }
@@ -177,7 +186,8 @@ function runtimeClassOf(service: Service, { findings }: Converting): string | un
 
 /** The template of a service's Pods. Adds the ConfigMaps and Secrets that it names. */
 export function podTemplate(plan: ServicePlan, converting: Converting): PodTemplateSpec {
-  const { service, exposure, isJob, isAlone } = plan
+  const { exposure, isJob, isAlone } = plan
+  const service = withoutPostponed(plan.service, converting)
   const { findings } = converting
   const name = objectName(service.name)
   const hasDefaults = getsDockerDefaults(service, converting)
@@ -204,6 +214,7 @@ export function podTemplate(plan: ServicePlan, converting: Converting): PodTempl
   }
   const annotations = {
     ...dockerAnnotations(service, storage.mountings, converting),
+    ...networkSettingsOf(service, converting),
     ...(isJob ? {} : readinessAnnotations(service, exposure, converting)),
     ...(devices.length === 0 ? {} : { [devicesAnnotation]: devices.join(',') }),
     ...annotationsOf(service.labels, service.at('labels'), converting),

@@ -1,6 +1,6 @@
-// When a Pod counts as ready. Docker never restarts an unhealthy container, so a healthcheck becomes a readiness probe
-// and nothing that kills. Without one, a service is ready once it listens, if a port of it is known. A port that is
-// only a guess delays that, but does not prevent it.
+// When a Pod counts as ready. Docker never restarts an unhealthy container, so a healthcheck becomes a readiness probe,
+// and kills only with `x-shoal.restart_unhealthy`. Without one, a service is ready once it listens, if a port of it is
+// known. A port that is only a guess delays that, but does not prevent it.
 import { readyAfterAnnotation, readyAfterMsOf } from '../../objects/docker/annotations.ts'
 import type { Container } from '../../objects/generated/core-v1.ts'
 import { layeredHealthcheck } from '../compose/service/process.ts'
@@ -12,7 +12,7 @@ import { mentionedPort } from './mentions.ts'
 import type { Exposure } from './network/exposure.ts'
 import { isDatabaseServer } from './storage/databases.ts'
 
-type Probes = Pick<Container, 'readinessProbe' | 'startupProbe'>
+type Probes = Pick<Container, 'readinessProbe' | 'startupProbe' | 'livenessProbe'>
 
 /** A startup probe kills at its threshold. With this one, that takes years. */
 const neverFailed = 100_000_000
@@ -50,6 +50,23 @@ function probesByHealthcheck(healthcheck: Healthcheck, variables: readonly strin
   }
 }
 
+/** The probes, with those that restart a container once it has been unhealthy for `maxSeconds`. */
+function restarting(probes: Probes, healthcheck: Healthcheck, maxSeconds: number): Probes {
+  const { readinessProbe, startupProbe } = probes
+  const { startPeriodSeconds, intervalSeconds, retries } = healthcheck
+  const attemptsIn = (seconds: number, periodSeconds = 1): number => Math.ceil(seconds / periodSeconds)
+  const failureThreshold = Math.min(neverFailed, retries + attemptsIn(maxSeconds, readinessProbe?.periodSeconds))
+  const livenessProbe = { ...readinessProbe, failureThreshold }
+  if (startupProbe === undefined) {
+    // Failures within the start period do not count.
+    const initialDelaySeconds = wholeSeconds(startPeriodSeconds + intervalSeconds)
+    return { readinessProbe, livenessProbe: { ...livenessProbe, initialDelaySeconds } }
+  }
+  const startSeconds = startPeriodSeconds + retries * intervalSeconds + maxSeconds
+  const atStart = Math.min(neverFailed, 1 + attemptsIn(startSeconds, startupProbe.periodSeconds))
+  return { readinessProbe, livenessProbe, startupProbe: { ...startupProbe, failureThreshold: atStart } }
+}
+
 function isAwaitedHealthy({ name }: Service, { services }: Project): boolean {
   return services.some(({ dependsOn }) =>
     dependsOn.some((each) => each.service === name && each.condition === 'service_healthy'),
@@ -64,7 +81,8 @@ export function withImageHealthcheck(service: Service, { project, options }: Con
   const image = options.imageConfigs?.get(service.name)?.healthcheck
   const [form = 'NONE', ...words] = image?.test ?? []
   if (service.healthcheck !== undefined || service.isUnchecked || form === 'NONE' || words.length === 0) return service
-  if (service.healthcheckTimes === undefined && !isAwaitedHealthy(service, project)) return service
+  const isConfigured = service.healthcheckTimes !== undefined || service.deploy.maxUnhealthySeconds !== undefined
+  if (!isConfigured && !isAwaitedHealthy(service, project)) return service
   const command = form === 'CMD' ? words : ['/bin/sh', '-c', ...words]
   return { ...service, healthcheck: layeredHealthcheck(command, service.healthcheckTimes, image) }
 }
@@ -125,7 +143,15 @@ export function readinessRule(service: Service, exposure: Exposure, converting: 
 export function probesOf(service: Service, exposure: Exposure, converting: Converting): Probes {
   const { project, findings, options, awaitsImages } = converting
   const variables = [...service.environment.map(({ name }) => name), ...Object.keys(options.environment ?? {})]
-  if (service.healthcheck !== undefined) return probesByHealthcheck(service.healthcheck, variables)
+  const { healthcheck, deploy } = service
+  if (healthcheck !== undefined) {
+    const probes = probesByHealthcheck(healthcheck, variables)
+    return deploy.maxUnhealthySeconds === undefined
+      ? probes
+      : restarting(probes, healthcheck, deploy.maxUnhealthySeconds)
+  }
+  if (!awaitsImages && deploy.maxUnhealthySeconds !== undefined)
+    findings.warn(service.at('x-shoal', 'restart_unhealthy'), 'has no effect without a healthcheck; add one')
   const port = probedPort(service, exposure, converting)
   if (!awaitsImages && (service.healthcheckTimes !== undefined || isAwaitedHealthy(service, project))) {
     const condition = port === undefined ? 'runs' : `listens on port ${port}`

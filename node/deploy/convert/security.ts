@@ -1,8 +1,8 @@
 // As whom a container runs and what it may do. It gets what Docker would give it; what restricts it and cannot be
 // honoured is refused.
 import { userIdOf } from '../../objects/docker/annotations.ts'
+import { isNamespacedSysctl } from '../../objects/docker/network-settings.ts'
 import type { PodSecurityContext, SecurityContext, Sysctl } from '../../objects/generated/core-v1.ts'
-import { safeSysctls } from '../../objects/pods/security-levels.ts'
 import type { Findings } from '../compose/findings.ts'
 import type { Service } from '../compose/types.ts'
 import { unlessBlank, unlessEmpty } from './names.ts'
@@ -117,8 +117,11 @@ function sysctlsOf(service: Service, opensLowPorts: boolean, findings: Findings)
   const lowPorts = hasOwnNetwork && opensLowPorts ? { 'net.ipv4.ip_unprivileged_port_start': '0' } : {}
   return Object.entries({ ...lowPorts, ...service.sysctls }).flatMap(([name, value]) => {
     const isOwn = name.startsWith('net.') ? hasOwnNetwork : !service.hostIpc
-    if (isOwn && safeSysctls.includes(name)) return [{ name, value }]
-    findings.warn(service.at('sysctls', name), 'has no effect: Kubernetes sets only sysctls that it holds to be safe')
+    if (isOwn && isNamespacedSysctl(name)) return [{ name, value }]
+    findings.warn(
+      service.at('sysctls', name),
+      'has no effect: it would change the whole node, so set it in /etc/sysctl.d there',
+    )
     return []
   })
 }

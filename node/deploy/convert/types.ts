@@ -12,6 +12,7 @@ import type { CronJob, Job } from '../../objects/generated/batch-v1.ts'
 import type { ConfigMap, Namespace, PersistentVolumeClaim, Secret, Service } from '../../objects/generated/core-v1.ts'
 import type { Ingress, NetworkPolicy } from '../../objects/generated/networking-v1.ts'
 import type { Build, Dependency, Finding, Protocol } from '../compose/types.ts'
+import type { Postponement } from './docker/network-settings.ts'
 
 export { managerLabel, projectLabel, serviceLabel } from '../../objects/pods/projects.ts'
 
@@ -47,6 +48,8 @@ export interface ConvertOptions {
   readonly live?: readonly ProjectObject[] | undefined
   /** The folders that other projects write, if the cluster was asked. */
   readonly otherWriters?: readonly FolderWriter[] | undefined
+  /** The services that do not get `dns`, `host-gateway` and unsafe sysctls yet, if the cluster was asked. */
+  readonly postponed?: ReadonlyMap<string, Postponement> | undefined
   /** The services that are to be deployed, if not all. */
   readonly selected?: readonly string[] | undefined
 }

@@ -4,6 +4,7 @@ import type { JobSpec } from '../../objects/generated/batch-v1.ts'
 import type { PodTemplateSpec } from '../../objects/generated/core-v1.ts'
 import { restartsWithAnnotation, surgeElsewhereAnnotation } from '../../objects/pods/projects.ts'
 import type { Converting } from './converting.ts'
+import { networkSettingsRecord } from './docker/network-settings.ts'
 import { templateOf } from './live.ts'
 import { imageAnnotation } from './image-record.ts'
 import { hashOf, objectName } from './names.ts'
@@ -68,6 +69,8 @@ function checkKind({ service, isJob, exposure }: ServicePlan, { findings }: Conv
     )
   }
   if (isJob && site !== undefined) findings.refuse(service.at(), 'runs once and ends, so it cannot serve a host')
+  if (isJob && service.deploy.maxUnhealthySeconds !== undefined)
+    findings.warn(service.at('x-shoal', 'restart_unhealthy'), 'has no effect: the service runs once and ends')
   if (isJob && onPeers.length + picked.length > 0)
     findings.warn(service.at('ports'), 'are left out: the service runs once and ends')
   if (!isJob && (restart === 'no' || maxAttempts !== undefined)) {
@@ -114,7 +117,12 @@ export function workloadOf(
   const annotations = annotationsOf(service.deploy.labels, service.at('deploy', 'labels'), converting)
   const surge = maySurgeElsewhere(plan) ? { [surgeElsewhereAnnotation]: 'true' } : undefined
   const record = imageAnnotation(converting.options.imageConfigs?.get(service.name))
-  const metadata = converting.metadata(name, service, { ...surge, ...record, ...annotations })
+  const metadata = converting.metadata(name, service, {
+    ...surge,
+    ...record,
+    ...networkSettingsRecord(service, converting),
+    ...annotations,
+  })
   if (service.deploy.schedule !== undefined) {
     const spec = cronJobSpec(service, service.deploy.schedule, jobSpec(plan, template), converting)
     return { apiVersion: 'batch/v1', kind: 'CronJob', metadata, spec }

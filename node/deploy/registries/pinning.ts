@@ -13,6 +13,7 @@ import type { Session } from '../rollout/session.ts'
 import { deployedImage, isPinOf, newImageVolumes, pinnedImage, unchangedServices } from './deployed.ts'
 import { pullFailed } from './errors.ts'
 import { imagesAtOnce } from './limits.ts'
+import { postponedServices } from './postponing.ts'
 import { type ImageQuery, noLookups, type Resolution, type ResolvedImage } from './resolver.ts'
 
 /** One deployment. */
@@ -90,10 +91,14 @@ class Pinning {
   }
 
   async run(): Promise<Pinned> {
-    const { project, options } = this.#order
-    const selected = project.services.filter(({ name }) => options.selected?.includes(name) ?? true)
+    const { project, options: given, pullsAll } = this.#order
+    const isSelected = (name: string): boolean => given.selected?.includes(name) ?? true
+    const selected = project.services.filter(({ name }) => isSelected(name))
     const before: ByService = new Map(project.services.map(({ name }) => [name, this.#asDeployed(name)]))
-    const unchanged = await this.#unchanged(selected, before)
+    const isPulled = (name: string): boolean => pullsAll && isSelected(name)
+    const postponed = await postponedServices(this.#deps.session, project, withImages(given, before), isPulled)
+    const options = { ...given, postponed }
+    const unchanged = await this.#unchanged(selected, withImages(options, before))
     const found = await Promise.all(
       selected.map(async (service) => ({ service, image: await this.#find(service, unchanged.has(service.name)) })),
     )
@@ -119,15 +124,15 @@ class Pinning {
   }
 
   /** The services that only a digest or their image's configuration would restart. */
-  async #unchanged(selected: readonly Service[], before: ByService): Promise<ReadonlySet<string>> {
-    const { project, options, pullsAll } = this.#order
+  async #unchanged(selected: readonly Service[], asDeployed: ConvertOptions): Promise<ReadonlySet<string>> {
+    const { project, pullsAll } = this.#order
     const isIncomplete = (service: string): boolean => {
       const deployed = deployedImage(service, this.#live)
       return deployed !== undefined && (deployed.config === undefined || !deployed.reference.includes('@'))
     }
     const incomplete = selected.map(({ name }) => name).filter(isIncomplete)
     if (pullsAll || incomplete.length === 0) return new Set()
-    const { workloads } = convert(project, withImages(options, before))
+    const { workloads } = convert(project, asDeployed)
     const candidates = workloads.filter(({ service }) => incomplete.includes(service))
     return unchangedServices(this.#deps.session, candidates, this.#live)
   }

@@ -1,5 +1,5 @@
 // Before a command stops Pods, checks that their successors would be admitted and scheduled, and that their nodes have
-// the images. A user who may not read the nodes gets the scheduler's answer through a trial Pod.
+// the images and devices. A user who may not read the nodes gets the scheduler's answer through a trial Pod.
 import { ifOutOfReach } from '../../client/errors.ts'
 import * as types from '../../client/resource-types.ts'
 import { uploadHost } from '../../objects/images/reference.ts'
@@ -10,7 +10,7 @@ import { admit } from './admission.ts'
 import { successorBlocked } from './errors.ts'
 import type { Session } from './session.ts'
 import type { Successor } from './successors.ts'
-import { deleteTrialPod, isTrialPod, runTrial, type Trial } from './trial-pod.ts'
+import { deleteTrialPod, isTrialPod, runTrial, type Trial, withDevices } from './trial-pod.ts'
 
 /** How successors are checked. */
 export interface PreflightOptions {
@@ -84,7 +84,7 @@ export async function checkSuccessors(
   const nodes = await place(cluster, admitted)
   const trials = admitted
     .map((each, index): Trial => ({ ...each, node: nodes[index], pulled: toPull(each, nodes[index], options) }))
-    .filter(({ node, pulled }) => node === undefined || pulled.length > 0)
+    .filter(({ pod, node, pulled }) => node === undefined || pulled.length > 0 || withDevices(pod).length > 0)
   // One for each service: the other replicas serve while one of them pulls.
   for (const trial of new Map(trials.map((each) => [each.service, each])).values())
     await runTrial(session, trial, options.timeoutMs)

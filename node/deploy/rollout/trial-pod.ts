@@ -1,10 +1,12 @@
-// A short-lived Pod that goes where a successor would go, and pulls its images. It mounts nothing, and its command does
-// not exist, so nothing of the images runs.
+// A short-lived Pod that goes where a successor would go, pulls its images and asks for its devices. It mounts no data,
+// and its command does not exist, so nothing of the images runs.
 import { randomUUID } from 'node:crypto'
 import { ifAlreadyExists, ifNotFound, ifOutOfReach } from '../../client/errors.ts'
 import { pods } from '../../client/resource-types.ts'
-import type { Container, ContainerStatus, Pod } from '../../objects/generated/core-v1.ts'
+import { devicesAnnotation, isDeviceVolume } from '../../objects/docker/annotations.ts'
+import type { Container, ContainerStatus, Pod, VolumeMount } from '../../objects/generated/core-v1.ts'
 import { isPodTerminal, podCondition } from '../../objects/pods/lifecycle.ts'
+import { unlessEmpty } from '../convert/names.ts'
 import { isRefusal } from './admission.ts'
 import { successorBlocked } from './errors.ts'
 import { defaultTimeoutMs, stuckMs } from './limits.ts'
@@ -29,7 +31,21 @@ export interface Trial extends Successor {
   readonly pulled: readonly Container[]
 }
 
-function trialPod({ pod, replaces, node, pulled }: Trial, name: string): Pod {
+const deviceMounts = (pod: Pod, { volumeMounts = [] }: Container): readonly VolumeMount[] =>
+  volumeMounts.filter(({ name }) => isDeviceVolume(pod, name))
+
+/** The Pod's containers that need a device of their node. */
+export const withDevices = (pod: Pod): readonly Container[] =>
+  [...(pod.spec?.initContainers ?? []), ...(pod.spec?.containers ?? [])].filter(
+    (container) => deviceMounts(pod, container).length > 0,
+  )
+
+/** The containers that the node must be able to create. */
+const triedIn = ({ pod, pulled }: Trial): readonly Container[] => [...new Set([...pulled, ...withDevices(pod)])]
+
+function trialPod(trial: Trial, name: string): Pod {
+  const { pod, replaces, node } = trial
+  const tried = triedIn(trial)
   const {
     containers = [],
     volumes = [],
@@ -43,8 +59,15 @@ function trialPod({ pod, replaces, node, pulled }: Trial, name: string): Pod {
     .flatMap(({ spec }) => spec?.volumes ?? [])
     .flatMap((each) => each.persistentVolumeClaim?.claimName ?? [])
   const anchors = volumes.filter((each) => bound.includes(each.persistentVolumeClaim?.claimName ?? ''))
-  const inert = ({ name, image, imagePullPolicy, securityContext }: Container): Container => {
-    return { name, image, imagePullPolicy, securityContext, resources, command: ['/shoal-trial-runs-nothing'] }
+  const devices = volumes.filter((each) => isDeviceVolume(pod, each.name))
+  const annotations =
+    devices.length === 0 ? undefined : { [devicesAnnotation]: devices.map((each) => each.name).join() }
+  const mounted = [...(node === undefined ? anchors : []), ...devices]
+  const inert = (container: Container): Container => {
+    const { name, image, imagePullPolicy, securityContext } = container
+    const volumeMounts = unlessEmpty(deviceMounts(pod, container))
+    const command = ['/shoal-trial-runs-nothing']
+    return { name, image, imagePullPolicy, securityContext, resources, volumeMounts, command }
   }
   // If the command is killed, it goes with the old Pod at the latest.
   const ownerReferences = replaces.map(({ metadata: { name = '', uid = '' } }) => ({
@@ -54,16 +77,23 @@ function trialPod({ pod, replaces, node, pulled }: Trial, name: string): Pod {
     uid,
   }))
   return {
-    metadata: { name, namespace: pod.metadata.namespace, labels: { [trialLabel]: 'true' }, ownerReferences },
+    metadata: {
+      name,
+      namespace: pod.metadata.namespace,
+      labels: { [trialLabel]: 'true' },
+      annotations,
+      ownerReferences,
+    },
     spec: {
-      containers: (pulled.length > 0 ? pulled : containers).map(inert),
-      volumes: node === undefined ? anchors : undefined,
+      containers: (tried.length > 0 ? tried : containers).map(inert),
+      volumes: unlessEmpty(mounted),
       affinity: { nodeAffinity: affinity?.nodeAffinity },
       nodeName: node,
       nodeSelector,
       tolerations,
       imagePullSecrets,
-      securityContext,
+      // Without Docker's defaults, a node refuses some sysctls.
+      securityContext: securityContext && { ...securityContext, sysctls: undefined },
       restartPolicy: 'Never',
       automountServiceAccountToken: false,
     },
@@ -75,13 +105,10 @@ const hasImage = ({ state }: ContainerStatus): boolean =>
   (state?.running ?? state?.terminated) !== undefined || /^(Create|Run)Container/.test(state?.waiting?.reason ?? '')
 
 /** Returns why the successor could not start, or undefined. A pull gets as long to recover as in a rollout. */
-async function outcomeOf(
-  session: Session,
-  { service, pulled }: Trial,
-  name: string,
-  timeoutMs: number,
-): Promise<string | undefined> {
+async function outcomeOf(session: Session, trial: Trial, name: string, timeoutMs: number): Promise<string | undefined> {
   const { client, clock, namespace } = session
+  const { service } = trial
+  const needDevices = withDevices(trial.pod).map((container) => container.name)
   const startMs = clock.bootMs()
   let failure: { readonly message: string; readonly sinceMs: number } | undefined
   while (clock.bootMs() - startMs < timeoutMs) {
@@ -93,8 +120,12 @@ async function outcomeOf(
     if (scheduled?.reason === 'Unschedulable') return scheduled.message ?? scheduled.reason
     if (reason === 'OutOfpods') return void warnUnchecked(session, service, message)
     if (isPodTerminal(pod) && reason !== '') return message
+    const unfit = statuses.find(
+      (each) => needDevices.includes(each.name) && each.state?.waiting?.reason === 'CreateContainerConfigError',
+    )
+    if (unfit !== undefined) return unfit.state?.waiting?.message
     const isScheduled = pod.spec?.nodeName !== undefined
-    if (isScheduled && statuses.filter(hasImage).length >= pulled.length) return undefined
+    if (isScheduled && statuses.filter(hasImage).length >= triedIn(trial).length) return undefined
     const waiting = statuses.map(({ state }) => state?.waiting).find((each) => pullFailures.has(each?.reason ?? ''))
     if (waiting === undefined) continue
     failure ??= { message: waiting.message ?? '', sinceMs: clock.bootMs() }

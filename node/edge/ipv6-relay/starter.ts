@@ -13,6 +13,7 @@ import type { Runtime } from '../../kubelet/runtime/types.ts'
 import { commandFailed } from '../../network/errors.ts'
 import { peerPortKey, protocolOf } from '../../network/proxy/model.ts'
 import { hasDockerDefaults } from '../../objects/docker/annotations.ts'
+import { disablesIpv6 } from '../../objects/docker/network-settings.ts'
 import type { ContainerPort, Pod, Service } from '../../objects/generated/core-v1.ts'
 import { interfaceAddresses } from '../../objects/services/allowed-clients.ts'
 import { familiesOf, familyOf } from '../../objects/services/ip-families.ts'
@@ -60,7 +61,7 @@ function isPublished({ metadata }: Pod, port: ContainerPort, all: readonly Servi
 /** Undefined if the Pod needs no relay, or has one. */
 async function missingRelay(pod: Pod, { informers, runtime }: RelayDeps): Promise<RelaySettings | undefined> {
   const [ipv4, ipv6] = (pod.status?.podIPs ?? []).map(({ ip }) => ip)
-  if (ipv4 === undefined || ipv6 === undefined || pod.spec?.hostNetwork === true) return undefined
+  if (ipv4 === undefined || ipv6 === undefined || pod.spec?.hostNetwork === true || disablesIpv6(pod)) return undefined
   const declared = (pod.spec?.containers ?? []).flatMap(({ ports }) => ports ?? [])
   const published = declared.filter((port) => isPublished(pod, port, informers.of(services).cache.list()))
   if (published.length === 0 || pod.metadata.deletionTimestamp !== undefined) return undefined

@@ -1,6 +1,7 @@
 // Gives a Pod's network namespace what a Docker container has: a DNS server at 127.0.0.11, and ping for every user.
 // Rules inside the namespace lead that address to the cluster's DNS server, so it also works while the daemon is down.
 import { dockerResolverAddress } from '../../objects/docker/annotations.ts'
+import { dnsServersOf } from '../../objects/docker/network-settings.ts'
 import type { Pod } from '../../objects/generated/core-v1.ts'
 import { runCommand } from '../../platform/processes.ts'
 import { sysctlName } from '../spec/configs.ts'
@@ -18,11 +19,17 @@ export interface PodNetwork {
   readonly isRootless: boolean
 }
 
+const redirections = (dnsAddress: string): string =>
+  ['udp', 'tcp']
+    .map((protocol) => `ip daddr ${dockerResolverAddress} ${protocol} dport 53 dnat to ${dnsAddress}`)
+    .join('; ')
+
 /**
  * Queries leave through eth0 from a loopback address, which needs route_localnet. That setting would also let
- * neighbours reach what listens on 127.0.0.1 (CVE-2020-8558), so the first chain drops their packets.
+ * neighbours reach what listens on 127.0.0.1 (CVE-2020-8558), so the first chain drops their packets. A Pod with DNS
+ * servers of its own gets its answers from resolver/entry.ts.
  */
-const rulesFor = (dnsAddress: string): string => `table ip shoal_resolver
+const rulesFor = (pod: Pod, dnsAddress: string): string => `table ip shoal_resolver
 delete table ip shoal_resolver
 table ip shoal_resolver {
   chain prerouting {
@@ -32,8 +39,7 @@ table ip shoal_resolver {
   }
   chain output {
     type nat hook output priority -100
-    ip daddr ${dockerResolverAddress} udp dport 53 dnat to ${dnsAddress}
-    ip daddr ${dockerResolverAddress} tcp dport 53 dnat to ${dnsAddress}
+    ${dnsServersOf(pod).length > 0 ? '' : redirections(dnsAddress)}
   }
   chain postrouting {
     type nat hook postrouting priority 100
@@ -62,7 +68,7 @@ export async function setUpDockerNetwork(pod: Pod, network: PodNetwork): Promise
   if (pid === undefined || address === undefined) return 'the runtime reports no process or no address of the sandbox'
   if (dnsAddress === undefined) return 'this node has no cluster DNS'
   const args = ['-t', String(pid), '-n', 'sh', '-c', script, 'sh', address, pingGroups(pod, isRootless)]
-  const options = { input: rulesFor(dnsAddress), timeoutMs: setUpTimeoutMs }
+  const options = { input: rulesFor(pod, dnsAddress), timeoutMs: setUpTimeoutMs }
   const { status, stderr } = await runCommand('nsenter', args, options)
   return status === 0 ? undefined : stderr.trim() || `no answer within ${setUpTimeoutMs / 1000} s`
 }

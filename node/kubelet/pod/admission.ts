@@ -1,6 +1,8 @@
 // Whether this node takes a Pod that is bound to it. The scheduler asks the same before it binds one; a person who
 // writes spec.nodeName by hand is not asked, and what two of them bind at the same time may not fit together. Pure.
 // Reasons and messages are those of Kubernetes' kubelet.
+import { hasDockerDefaults } from '../../objects/docker/annotations.ts'
+import { isNamespacedSysctl } from '../../objects/docker/network-settings.ts'
 import type { Node, Pod } from '../../objects/generated/core-v1.ts'
 import { hostPorts, portsConflict } from '../../objects/pods/host-ports.ts'
 import { allowsNode } from '../../objects/pods/node-match.ts'
@@ -37,8 +39,10 @@ function forbiddenSysctl(pod: Pod, { unsafeSysctls }: Place): Refusal | undefine
       reason: 'SysctlForbidden',
       message: `forbidden sysctl: ${JSON.stringify(name)} ${why}`,
     })
-    if (!allowed.some((each) => (each.endsWith('*') ? name.startsWith(each.slice(0, -1)) : name === each)))
-      return refused('not allowlisted')
+    const isListed = allowed.some((each) => (each.endsWith('*') ? name.startsWith(each.slice(0, -1)) : name === each))
+    // Pod Security admission and a project's grants have judged these like any other.
+    const isAsInDocker = hasDockerDefaults(pod) && isNamespacedSysctl(name)
+    if (!isListed && !isAsInDocker) return refused('not allowlisted')
     // What a Pod shares with the machine it would change for the machine.
     if (name.startsWith('net.') ? hostNetwork === true : hostIPC === true)
       return refused(`not allowed with host ${name.startsWith('net.') ? 'net' : 'ipc'} enabled`)

@@ -9,6 +9,7 @@ import type { Transport } from '../../client/types.ts'
 import { messageOf } from '../../base/errors.ts'
 import { unlessAborted } from '../../base/unless-aborted.ts'
 import { devicesAnnotation, dockerResolverAddress, hasDockerDefaults, nodeCpAnnotation } from '../../objects/docker/annotations.ts'
+import { dnsServersOf } from '../../objects/docker/network-settings.ts'
 import type { Container, Pod, Secret } from '../../objects/generated/core-v1.ts'
 import { hasIsolatedLabel } from '../../objects/services/isolated.ts'
 import { isOptionalInit } from '../../objects/pods/optional-init.ts'
@@ -41,7 +42,7 @@ import { neededVolumes } from '../spec/needed-volumes.ts'
 import { imageMounts, volumeImages, type WantedImage } from '../spec/image-volumes.ts'
 import { wantsRecursion } from '../spec/recursive-mounts.ts'
 import { containerResources, oomScore, withPodLimits } from '../spec/resources.ts'
-import { identityOf, newestContainer, specOf } from '../view.ts'
+import { identityOf, newestContainer, readySandbox, specOf } from '../view.ts'
 import type { NamedContainer, PodView, Waiting } from '../view.ts'
 
 /** What the machine offers to Pods. */
@@ -177,7 +178,10 @@ export class Starter {
 
   /** Reads again what the Pod's volumes show. */
   async refreshVolumes(view: PodView, signal: AbortSignal): Promise<void> {
-    await this.setUpVolumes(view, await readPodObjects(this.#deps.transport, view.pod), signal)
+    const reading = readPodObjects(this.#deps.transport, view.pod)
+    const refreshing = reading.then((all) => this.setUpVolumes(view, all, signal))
+    // A resolver that was killed comes back at this pace too, also without the API.
+    await Promise.all([refreshing, this.keepResolver(view)])
   }
 
   /** Takes the volumes of a Pod down that has ended. If one stays, so does the Pod, and says why. */
@@ -211,6 +215,7 @@ export class Starter {
       }
       const config = await this.#config(view, action, objects, paths, image, signal)
       await this.#setUpDockerNetwork(view, sandboxId)
+      await this.keepResolver(view, sandboxId)
       const id = await this.#deps.runtime.createContainer(sandboxId, config, await this.sandboxConfig(view.pod, sandboxAttempt))
       this.#event(view.pod, container, 'Normal', 'Created', `Created container: ${container.name}`)
       return await this.#start(view, action, id, signal)
@@ -218,6 +223,21 @@ export class Starter {
       // Of a Pod that is being deleted there is no volume to complain about, nor a device.
       return signal.aborted && (volumeFailed.is(error) || hasNoDevices(error)) ? interrupted : this.#failure(view.pod, container, error)
     }
+  }
+
+  /** Starts the resolver of a Pod with DNS servers of its own, unless it runs. Throws containerConfigFailed. */
+  async keepResolver(view: PodView, sandboxId = readySandbox(view)?.id): Promise<void> {
+    const servers = dnsServersOf(view.pod)
+    if (servers.length === 0 || sandboxId === undefined) return
+    const { runtime, volumes, clock } = this.#deps
+    const sandboxPid = await runtime.sandboxPid(sandboxId)
+    const [podAddress] = view.addresses
+    const [clusterDns] = this.#deps.machine().clusterDns
+    if (sandboxPid === undefined || podAddress === undefined || clusterDns === undefined)
+      throw containerConfigFailed.make({ reason: 'its DNS servers need a sandbox with a process and an address' })
+    const { ensureResolver } = await import('../docker/resolver/starter.ts')
+    const folder = volumes.podDirectory(identityOf(view.pod).uid)
+    await ensureResolver({ sandboxPid, podAddress, clusterDns, servers }, folder, clock)
   }
 
   /** Few programs need it, so the container also starts if this fails. */

@@ -21,7 +21,7 @@ import { evictions } from '../metrics.ts'
 import { oneByOne } from '../one-by-one.ts'
 import { probeAttempt } from '../probes/handlers.ts'
 import { probedContainers } from '../probes/probed.ts'
-import { Prober } from '../probes/prober.ts'
+import { Prober, type ProberDeps } from '../probes/prober.ts'
 import { Resizer, type ResizerDeps } from '../resize/resizer.ts'
 import type { UniqueGuard } from '../unique/guard.ts'
 import type { Volumes } from '../volumes/volumes.ts'
@@ -65,6 +65,7 @@ export interface WorkerDeps extends EndingDeps, Pick<StatusWriterDeps, 'lease'>,
   readonly isShuttingDown: () => boolean
   readonly localReporter?: LocalReporter
   readonly whenReachable?: (pod: Pod, addresses: readonly string[]) => Promise<void>
+  readonly closedPorts?: ProberDeps['closedPorts']
   readonly longestBackOffMs: number
   /** The Pod has ended and nothing of it is left. */
   readonly onGone: (podUid: string) => void
@@ -124,7 +125,7 @@ export class PodWorker implements StoppablePod {
     this.#observer = new Observer(deps.runtime, identityOf(pod).uid)
     this.#status = new StatusWriter({ ...deps, onPod: (newer) => this.update(newer) }, pod)
     this.#prober = new Prober({
-      clock: deps.clock,
+      ...deps,
       attempt: (probe, container, id) => probeAttempt(deps, probe, container, id, this.#view?.addresses[0] ?? deps.hostAddresses()[0] ?? '127.0.0.1'),
       beforeReady: () => deps.whenReachable?.(this.#pod, this.#view?.addresses ?? []),
       onChange: () => {

@@ -6,6 +6,7 @@ import { reportException } from '../../base/exceptions.ts'
 import type { Container, Probe } from '../../objects/generated/core-v1.ts'
 import type { Health } from '../view.ts'
 import type { AttemptResult } from './attempts.ts'
+import type { ClosedPorts } from './closed-ports.ts'
 import { count, freshTally } from './tally.ts'
 import type { ProbeKind, Tally } from './tally.ts'
 
@@ -13,6 +14,7 @@ export interface ProberDeps {
   readonly clock: Clock
   /** Carries out one attempt within the probe's own time limit. */
   readonly attempt: (probe: Probe, container: Container, containerId: string) => Promise<AttemptResult>
+  readonly closedPorts?: ClosedPorts | undefined
   /** Awaited before a passed attempt counts for a container that is not ready. */
   readonly beforeReady?: () => Promise<void> | undefined
   /** A verdict changed. */
@@ -26,7 +28,7 @@ export interface Probed {
   readonly container: Container
   /** By the wall clock. */
   readonly startedMs: number
-  /** From this age on its readiness probe passes without an attempt. */
+  /** From this age on its readiness probe passes whatever it finds. */
   readonly readyAfterMs?: number | undefined
   /** What its probes had found before this daemon: it stands until they find otherwise, so that a restart takes no Pod out of service. */
   readonly hasStarted?: boolean
@@ -51,6 +53,8 @@ interface Running {
   /** Wait before the next question for readiness, while it has never been ready. */
   eagerMs: number | undefined
   stopped: boolean
+  /** What was noted of its guessed port. One that was open stays so: a server also closes it when it ends. */
+  port?: 'open' | 'closed'
 }
 
 const probeOf = (container: Container, kind: ProbeKind): Probe | undefined => container[`${kind}Probe`]
@@ -58,6 +62,9 @@ const probeOf = (container: Container, kind: ProbeKind): Probe | undefined => co
 const firstEagerMs = 500
 /** Many servers listen within moments. Before those pauses begin, a container up to this age is asked again after half its age. */
 const quickRetries = { untilAgeMs: 1_000, leastMs: 50 }
+
+/** The wait for a guessed port that the container's predecessor never opened. */
+const closedPortWaitMs = 2_000
 
 const healthy: Health = { started: true, ready: true, failure: undefined }
 
@@ -148,8 +155,10 @@ export class Prober {
   }
 
   async #probe(id: string, running: Running, kind: ProbeKind, probe: Probe): Promise<void> {
-    const isWaived = kind === 'readiness' && this.#deps.clock.wallMs() - running.startedMs >= running.readyAfterMs
-    const result: AttemptResult = isWaived ? { ok: true, message: '' } : await this.#deps.attempt(probe, running.container, id)
+    const isLenient = kind === 'readiness' && running.readyAfterMs !== Infinity
+    const result = isLenient
+      ? await this.#attemptLeniently(id, running, probe)
+      : await this.#deps.attempt(probe, running.container, id)
     if (kind === 'readiness' && result.ok && running.tallies.get(kind)?.passing !== true) await this.#deps.beforeReady?.()
     if (running.stopped) return
     this.#count(running.container.name, kind, result.isUnknown === true ? 'unknown' : result.ok ? 'successful' : 'failed')
@@ -177,6 +186,27 @@ export class Prober {
       return
     }
     this.#schedule(id, running, kind, this.#pauseMs(running, kind, after.passing, (probe.periodSeconds ?? 10) * 1000))
+  }
+
+  /** A readiness probe that passes from some age on. A closed port is tried further, since it may open after a setup. */
+  async #attemptLeniently(id: string, running: Running, probe: Probe): Promise<AttemptResult> {
+    const { container, startedMs, readyAfterMs } = running
+    const closedPorts = probe.tcpSocket === undefined ? undefined : this.#deps.closedPorts
+    const ageMs = this.#deps.clock.wallMs() - startedMs
+    const isOverdue = ageMs >= readyAfterMs
+    const passed = { ok: true, message: '' }
+    if (isOverdue && (closedPorts === undefined || running.port === 'open')) return passed
+    const isWaived = isOverdue || (ageMs >= closedPortWaitMs && closedPorts?.has(container) === true)
+    const result = await this.#deps.attempt(probe, container, id)
+    const port = result.ok ? 'open' : 'closed'
+    const isCertain = result.ok || (isOverdue && result.isUnknown !== true && !this.#ending && !running.stopped)
+    if (isCertain && running.port !== port) {
+      running.port = port
+      // A full disk must not keep the container from becoming ready.
+      const failed = (error: unknown): void => reportException({ loop: 'probes', item: container.name }, error)
+      await closedPorts?.set(container, !result.ok).catch(failed)
+    }
+    return isWaived ? passed : result
   }
 
   #count(container: string, kind: ProbeKind, result: ProbeCount['result']): void {

@@ -1,6 +1,7 @@
 // What a Pod's resolver is told, and the lines of its /etc/hosts (Kubernetes documentation, DNS for Services and Pods;
 // Adding entries to Pod /etc/hosts). Pure.
-import { hasDockerDefaults } from '../../objects/docker/annotations.ts'
+import { dockerResolverAddress, hasDockerDefaults } from '../../objects/docker/annotations.ts'
+import { dnsServersOf, hostGatewayNamesOf } from '../../objects/docker/network-settings.ts'
 import type { Pod } from '../../objects/generated/core-v1.ts'
 import { specOf } from '../view.ts'
 
@@ -48,7 +49,13 @@ function byPolicy(pod: Pod, context: DnsContext): ResolverConfig {
   const searches = [`${namespace}.svc.${context.clusterDomain}`, `svc.${context.clusterDomain}`, context.clusterDomain]
   // With Kubernetes' 5, a wildcard record in one of the machine's search domains answers for almost every name.
   const asMachine = context.machine.options.findLast((option) => /^ndots:[1-9]/.test(option)) ?? 'ndots:1'
-  return { servers: context.clusterDns, searches: [...searches, ...context.machine.searches], options: [hasDockerDefaults(pod) ? asMachine : 'ndots:5'] }
+  // Docker's `dns_search` takes the place of the machine's domains.
+  const hasOwnDomains = hasDockerDefaults(pod) && (spec.dnsConfig?.searches ?? []).length > 0
+  return {
+    servers: dnsServersOf(pod).length > 0 ? [dockerResolverAddress] : context.clusterDns,
+    searches: [...searches, ...(hasOwnDomains ? [] : context.machine.searches)],
+    options: [hasDockerDefaults(pod) ? asMachine : 'ndots:5'],
+  }
 }
 
 /** The Pod's /etc/resolv.conf by its policy and its own additions. */
@@ -57,10 +64,11 @@ export function resolverConfig(pod: Pod, context: DnsContext): ResolverConfig {
   const own = specOf(pod).dnsConfig
   if (own === undefined) return base
   const named = (option: string): string => option.split(':')[0] ?? option
+  const searches = (own.searches ?? []).filter((domain) => domain !== '.' || !hasDockerDefaults(pod))
   const added = (own.options ?? []).map(({ name = '', value }) => (value === undefined ? name : `${name}:${value}`))
   return {
     servers: unique([...base.servers, ...(own.nameservers ?? [])]),
-    searches: unique([...base.searches, ...(own.searches ?? [])]),
+    searches: unique([...base.searches, ...searches]),
     options: [...base.options.filter((option) => !added.some((each) => named(each) === named(option))), ...added],
   }
 }
@@ -86,8 +94,15 @@ export function podHostname(pod: Pod, clusterDomain: string): string {
   return (spec.setHostnameAsFQDN === true ? fullName(pod, clusterDomain) : undefined) ?? shortName(pod)
 }
 
-const aliasLines = (pod: Pod): readonly string[] => {
-  const aliases = specOf(pod).hostAliases ?? []
+/** A node has the first address of its Pods' range, which is a /24. */
+const gatewayOf = (addresses: readonly string[]): string | undefined =>
+  addresses.find((address) => address.includes('.'))?.replace(/\d+$/, '1')
+
+/** `node`: the address at which the Pod reaches its node. */
+const aliasLines = (pod: Pod, node: string | undefined): readonly string[] => {
+  const hostnames = hostGatewayNamesOf(pod)
+  const ofNode = node === undefined || hostnames.length === 0 ? [] : [{ ip: node, hostnames }]
+  const aliases = [...(specOf(pod).hostAliases ?? []), ...ofNode]
   return aliases.length === 0 ? [] : ['', '# Entries added by HostAliases.', ...aliases.map((alias) => [alias.ip, ...(alias.hostnames ?? [])].join('\t'))]
 }
 
@@ -102,11 +117,15 @@ export function hostsFile(pod: Pod, addresses: readonly string[], clusterDomain:
     'ff02::1\tip6-allnodes',
     'ff02::2\tip6-allrouters',
     ...addresses.map((address) => [address, ...names].join('\t')),
-    ...aliasLines(pod),
+    ...aliasLines(pod, gatewayOf(addresses)),
   ]
   return `${lines.join('\n')}\n`
 }
 
 /** The /etc/hosts of a Pod in the host's network: the machine's own and what the Pod adds. */
 export const hostNetworkHostsFile = (pod: Pod, machineFile: string): string =>
-  [`# Kubernetes-managed hosts file (host network).\n${machineFile.trimEnd()}`, ...aliasLines(pod), ''].join('\n')
+  [
+    `# Kubernetes-managed hosts file (host network).\n${machineFile.trimEnd()}`,
+    ...aliasLines(pod, '127.0.0.1'),
+    '',
+  ].join('\n')

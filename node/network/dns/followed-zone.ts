@@ -13,6 +13,7 @@ import type { EndpointSlice } from '../../objects/generated/discovery-v1.ts'
 import { addressOfAnnotation, otherNamesAnnotation } from '../../objects/services/dns-names.ts'
 import { endpointsIn, serviceKeys } from '../../objects/services/endpoints.ts'
 import { suspension } from '../proxy/model.ts'
+import { clientNetworks, networksOf } from './shared-names.ts'
 import { shortNameClients } from './short-names.ts'
 import type { ZoneEntry, ZoneNews } from './zone-copy.ts'
 import { isHeadless } from './zone.ts'
@@ -23,10 +24,13 @@ export interface FollowedZoneDeps {
 }
 
 /** Metadata is most of a Service's bytes, and little of it is in answers. */
-function forAnswers({ metadata: { name = '', namespace = '', annotations }, spec = {} }: Service): Service {
+function forAnswers({ metadata, spec = {} }: Service): Service {
+  const { name = '', namespace = '', annotations } = metadata
   const isRead = (key: string): boolean => key === addressOfAnnotation || key === otherNamesAnnotation
   const read = Object.entries(annotations ?? {}).filter(([key]) => isRead(key))
-  return { metadata: { name, namespace, annotations: Object.fromEntries(read) }, spec }
+  const networks = networksOf(metadata).map((label) => [label, ''])
+  const labels = networks.length === 0 ? {} : { labels: Object.fromEntries(networks) }
+  return { metadata: { name, namespace, ...labels, annotations: Object.fromEntries(read) }, spec }
 }
 
 export class FollowedZone {
@@ -70,7 +74,7 @@ export class FollowedZone {
     const { informers } = this.#deps
     const ofSlices = informers.of(endpointSlices).cache.list().flatMap(serviceKeys)
     const keys = new Set([...informers.of(services).cache.keys(), ...ofSlices])
-    return { ...this.#newsOf(keys, informers.of(namespaces).cache.keys()), isWhole: true, clients: this.#clients() }
+    return { ...this.#newsOf(keys, informers.of(namespaces).cache.keys()), isWhole: true, ...this.#clients() }
   }
 
   /** Calls `tell` once for each burst of changes, until the result is called. */
@@ -81,7 +85,7 @@ export class FollowedZone {
     let areClientsDue = false
     const flush = (): void => {
       isQueued = false
-      tell?.({ ...this.#newsOf(due.services, due.namespaces), clients: areClientsDue ? this.#clients() : undefined })
+      tell?.({ ...this.#newsOf(due.services, due.namespaces), ...(areClientsDue ? this.#clients() : {}) })
       areClientsDue = false
       due.services.clear()
       due.namespaces.clear()
@@ -111,8 +115,10 @@ export class FollowedZone {
     )
   }
 
-  #clients(): ReadonlyMap<string, string> {
-    return shortNameClients(this.#ownPods.cache.list(), this.#starting)
+  #clients(): Pick<ZoneNews, 'clients' | 'networks'> {
+    const byAddress = shortNameClients(this.#ownPods.cache.list(), this.#starting)
+    const clients = new Map([...byAddress].map(([address, { metadata }]) => [address, metadata.namespace ?? '']))
+    return { clients, networks: clientNetworks(byAddress) }
   }
 
   #newsOf(keys: Iterable<string>, names: Iterable<string>): ZoneNews {

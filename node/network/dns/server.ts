@@ -13,6 +13,7 @@ import {
 } from '../limits.ts'
 import { Listeners } from '../listeners.ts'
 import { dnsAnswers } from '../metrics.ts'
+import { answerSharedName } from './shared-names.ts'
 import { answerShortName } from './short-names.ts'
 import { shortened } from './shortened.ts'
 import { codeMask, DnsUpstreams } from './upstreams.ts'
@@ -35,12 +36,15 @@ export interface DnsOptions {
   readonly upstreams: () => readonly string[]
   /** Where they listen; another port than that of DNS for tests. */
   readonly upstreamPort?: number
+  /** The one of them that is asked only for the names that it knows itself. */
+  readonly withoutRecursion?: string
 }
 
 const authoritative = packet.AUTHORITATIVE_ANSWER | packet.RECURSION_AVAILABLE
 const nameError = 3
 const dnsPort = 53
 const serverFailure = 2
+const refused = 5
 /** A message begins with its id (RFC 1035, 4.1.1). */
 const idBytes = 2
 const refusedBecauseMalformed = 1
@@ -86,7 +90,8 @@ export class DnsServer {
     this.#deps = deps
     this.#options = options
     this.#answers = deps.metrics.counter(dnsAnswers)
-    this.#upstreams = new DnsUpstreams(deps.clock, { read: options.upstreams, port: options.upstreamPort ?? dnsPort })
+    const { upstreams: read, upstreamPort: port = dnsPort, withoutRecursion } = options
+    this.#upstreams = new DnsUpstreams(deps.clock, { read, port, withoutRecursion })
   }
 
   async start(): Promise<void> {
@@ -179,7 +184,10 @@ export class DnsServer {
   /** Answers one message, at once where the answer is the cluster's; not at all when it is not worth one. */
   #resolve(message: Buffer, client: string, isLongFine: boolean, send: (reply: Buffer) => void, failed: (error: unknown) => void): void {
     try {
-      const given = this.#known(message)
+      const remembered = this.#known(message)
+      // A name that others miss may exist on one of this client's networks.
+      const isMissing = remembered !== undefined && (remembered.readUInt16BE(idBytes) & codeMask) === nameError
+      const given = isMissing && this.#deps.view().networksOfClient?.(client) !== undefined ? undefined : remembered
       if (given === undefined) this.#resolveAnew(message, client, isLongFine, send, failed)
       else send(given)
     } catch (error) {
@@ -196,8 +204,9 @@ export class DnsServer {
     if (question.type === 'SOA' && question.name.toLowerCase() === domain) return send(this.#remembered(message, encode(query, authoritative, [this.#authority()]), []))
     const result = answer(this.#deps.view(), { name: question.name, type: question.type })
     const short = result.kind === 'outside' ? answerShortName(this.#deps.view(), question, client, client === this.#options.address) : undefined
+    const own = short ?? (result.kind === 'found' ? undefined : answerSharedName(this.#deps.view(), question, client))
     // It depends on who asks, so it is not remembered.
-    if (short !== undefined) return void this.#follow(query, question.type, short, isLongFine).then(send).catch(failed)
+    if (own !== undefined) return void this.#follow(query, question.type, own, isLongFine).then(send).catch(failed)
     if (aliasIn(result, question.type) !== undefined) return void this.#follow(query, question.type, result, isLongFine).then(send).catch(failed)
     switch (result.kind) {
       case 'found':
@@ -205,6 +214,9 @@ export class DnsServer {
       case 'missing':
         return send(this.#remembered(message, encode(query, authoritative | nameError, [], [], [this.#authority()]), []))
       case 'outside':
+        // So asks the resolver of a Pod that has DNS servers of its own.
+        if (!wantsRecursion(query) && this.#deps.view().namespaceOfClient?.(client) !== undefined)
+          return send(encode(query, packet.RECURSION_AVAILABLE | refused, []))
         // Also what is too long for UDP and cannot be read, so that it cannot be cut.
         this.#forward(message, query, isLongFine).then(send).catch(failed)
     }
@@ -289,6 +301,8 @@ function aliasIn(result: ZoneAnswer, type: string): string | undefined {
   const last = result.kind === 'found' ? result.records.at(-1) : undefined
   return last?.type === 'CNAME' && type !== 'CNAME' ? last.data.replace(/\.$/, '') : undefined
 }
+
+const wantsRecursion = ({ flags = 0 }: Packet): boolean => (flags & packet.RECURSION_DESIRED) !== 0
 
 function decode(message: Buffer): Packet | undefined {
   try {

@@ -6,21 +6,22 @@ import type { Pod } from '../../objects/generated/core-v1.ts'
 import { answer, type ZoneAnswer, type ZoneView } from './zone.ts'
 
 /**
- * The namespace of each such Pod, by its address. `starting` has the addresses by Pod UID that the kubelet has
+ * Each such Pod, by its address. `starting` has the addresses by Pod UID that the kubelet has
  * reported, since a container may ask before its Pod's status shows them.
  */
 export function shortNameClients(
   pods: readonly Pod[],
   starting: ReadonlyMap<string, string>,
-): ReadonlyMap<string, string> {
-  const clients = new Map<string, string>()
+): ReadonlyMap<string, Pod> {
+  const clients = new Map<string, Pod>()
   const reported = new Set(starting.values())
-  for (const { metadata, spec, status } of pods.filter(hasDockerDefaults)) {
+  for (const pod of pods.filter(hasDockerDefaults)) {
+    const { metadata, spec, status } = pod
     if (spec?.hostNetwork === true || status?.phase === 'Succeeded' || status?.phase === 'Failed') continue
     // After a reboot a status may still show an address that another Pod has got.
     const shown = reported.has(status?.podIP ?? '') ? undefined : status?.podIP
     const address = starting.get(metadata.uid ?? '') ?? shown
-    if (address !== undefined) clients.set(address, metadata.namespace ?? '')
+    if (address !== undefined) clients.set(address, pod)
   }
   return clients
 }

@@ -11,6 +11,8 @@ export interface UpstreamsOptions {
   /** Addresses of the resolvers, as they are now. */
   readonly read: () => readonly string[]
   readonly port: number
+  /** This one is asked only for the names that it knows itself. */
+  readonly withoutRecursion?: string | undefined
 }
 
 /** The flags of a message, behind its id (RFC 1035, 4.1.1). */
@@ -55,7 +57,8 @@ export class DnsUpstreams {
     let failure: Buffer | undefined
     for (const address of this.#inOrder()) {
       const wasSilent = this.#clock.bootMs() < (this.#silentUntilMs.get(address) ?? 0)
-      const reply = await overUdp(address, port, message, wasSilent ? dnsSilentTimeoutMs : dnsForwardTimeoutMs)
+      const question = address === this.#options.withoutRecursion ? nonRecursive(message) : message
+      const reply = await overUdp(address, port, question, wasSilent ? dnsSilentTimeoutMs : dnsForwardTimeoutMs)
       if (reply === undefined) {
         if (!wasSilent) newlySilent.push(address)
         continue
@@ -68,7 +71,7 @@ export class DnsUpstreams {
       }
       for (const silent of newlySilent) this.#silentUntilMs.set(silent, this.#clock.bootMs() + dnsSilentKeptMs)
       const isCut = (flags & packet.TRUNCATED_RESPONSE) !== 0
-      return isCut && isLongFine ? (await overTcp(address, port, message)) ?? reply : reply
+      return isCut && isLongFine ? (await overTcp(address, port, question)) ?? reply : reply
     }
     // A slow resolver is better than none.
     if (failure === undefined) this.#silentUntilMs.clear()
@@ -80,6 +83,12 @@ export class DnsUpstreams {
     if (this.#known === undefined || nowMs - this.#known.readMs > dnsUpstreamsFreshMs) this.#known = { addresses: this.#options.read(), readMs: nowMs }
     return this.#known.addresses
   }
+}
+
+function nonRecursive(message: Buffer): Buffer {
+  const copy = Buffer.from(message)
+  copy.writeUInt16BE(message.readUInt16BE(flagsAt) & ~packet.RECURSION_DESIRED, flagsAt)
+  return copy
 }
 
 function overUdp(address: string, port: number, message: Buffer, timeoutMs: number): Promise<Buffer | undefined> {

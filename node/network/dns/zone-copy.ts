@@ -5,6 +5,7 @@ import type { Service } from '../../objects/generated/core-v1.ts'
 import type { EndpointSlice } from '../../objects/generated/discovery-v1.ts'
 import { endpointsIn } from '../../objects/services/endpoints.ts'
 import { type Suspension, trusted } from '../proxy/model.ts'
+import { networksOf } from './shared-names.ts'
 import { clusterAddresses, isHeadless, type ZoneView } from './zone.ts'
 
 /** What the zone has under the name of one Service. Slices may exist without it. */
@@ -25,6 +26,8 @@ export interface ZoneNews {
   readonly suspension: Suspension
   /** All clients that may use short names, with their namespaces. Undefined: the same as before. */
   readonly clients?: ReadonlyMap<string, string> | undefined
+  /** Comes with `clients`: the networks that they share with other projects. */
+  readonly networks?: ReadonlyMap<string, readonly string[]> | undefined
 }
 
 function addressesOf({ service, slices }: ZoneEntry): readonly string[] {
@@ -43,6 +46,9 @@ export class ZoneCopy implements ZoneView {
   readonly #byAddress = new Map<string, readonly ZoneEntry[]>()
   readonly #namespaces = new Set<string>()
   #clients: ReadonlyMap<string, string> = new Map()
+  #networks: ReadonlyMap<string, readonly string[]> = new Map()
+  /** The Services on shared networks, by their name without the namespace. */
+  readonly #shared = new Map<string, readonly Service[]>()
   #suspension: Suspension = { nodes: new Set(), odd: false }
 
   /** `self`: name of this node. */
@@ -51,11 +57,12 @@ export class ZoneCopy implements ZoneView {
     this.domain = domain
   }
 
-  apply({ isWhole, entries, namespaces, suspension, clients }: ZoneNews): void {
+  apply({ isWhole, entries, namespaces, suspension, clients, networks }: ZoneNews): void {
     this.version++
-    if (isWhole) for (const known of [this.#entries, this.#byAddress, this.#namespaces]) known.clear()
+    if (isWhole) for (const known of [this.#entries, this.#byAddress, this.#namespaces, this.#shared]) known.clear()
     this.#suspension = suspension
     this.#clients = clients ?? this.#clients
+    if (clients !== undefined) this.#networks = networks ?? new Map()
     for (const [name, exists] of namespaces) {
       if (exists) this.#namespaces.add(name)
       else this.#namespaces.delete(name)
@@ -93,6 +100,14 @@ export class ZoneCopy implements ZoneView {
     return this.#clients.get(address)
   }
 
+  networksOfClient(address: string): readonly string[] | undefined {
+    return this.#networks.get(address)
+  }
+
+  sharedServices(name: string): readonly Service[] {
+    return this.#shared.get(name) ?? []
+  }
+
   trusted<E extends { readonly node: string }>(endpoints: readonly E[]): readonly E[] {
     return trusted(endpoints, this.#suspension, this.#self)
   }
@@ -101,7 +116,15 @@ export class ZoneCopy implements ZoneView {
     return this.#byAddress.get(address) ?? []
   }
 
+  #putShared({ namespace, name, service }: ZoneEntry): void {
+    const others = this.sharedServices(name).filter(({ metadata }) => metadata.namespace !== namespace)
+    const all = service !== undefined && networksOf(service.metadata).length > 0 ? [...others, service] : others
+    if (all.length > 0) this.#shared.set(name, all)
+    else this.#shared.delete(name)
+  }
+
   #put(entry: ZoneEntry): void {
+    this.#putShared(entry)
     const key = keyOf({ metadata: entry })
     const before = this.#entries.get(key)
     for (const address of before === undefined ? [] : addressesOf(before)) {

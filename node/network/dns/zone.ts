@@ -24,6 +24,10 @@ export interface ZoneView {
   namedEndpoint(address: string): { readonly hostname: string; readonly service: string; readonly namespace: string } | undefined
   /** The namespace in which short names are looked up for a client with this address (short-names.ts). */
   namespaceOfClient?(address: string): string | undefined
+  /** The networks that this client shares with other projects; undefined if there are none (shared-names.ts). */
+  networksOfClient?(address: string): readonly string[] | undefined
+  /** The Services of this name that are on such a network. */
+  sharedServices?(name: string): readonly Service[]
   /** What is left of some endpoints when those of suspected peers are taken away. */
   trusted<E extends { readonly node: string }>(endpoints: readonly E[]): readonly E[]
 }

@@ -19,7 +19,7 @@ const grantForms: readonly RegExp[] = [
   /^folder=(\/|(\/(?!\.\.?(\/|:|$))[^/:\p{C}]+)+)(:ro)?$/u,
   /^port=([\da-fA-F.:]+:)?[1-9]\d{0,4}(\/(udp|sctp))?$/,
   /^capability=[A-Z_]+$/,
-  /^(device|nfs|volume|volume-type|network|address|host|auth-url|service-account)=\P{C}+$/u,
+  /^(device|nfs|volume|volume-type|network|address|host|auth-url|service-account|sysctl)=\P{C}+$/u,
   /^(storage|priority|runtime|ingress)-class=[\w.-]*$/,
 ]
 
@@ -45,5 +45,6 @@ const freeGrants = ['folder=/etc/localtime:ro', 'folder=/etc/timezone:ro']
 export function missingGrants(needs: readonly string[], grants: readonly string[]): readonly string[] {
   const writable = grants.filter((grant) => grant.startsWith('folder=') && !grant.endsWith(readOnlySuffix))
   const covered = new Set([...freeGrants, ...grants, ...writable.map((grant) => grant + readOnlySuffix)])
-  return [...new Set(needs).difference(covered)].toSorted()
+  const isUnconfined = (need: string): boolean => need.startsWith('sysctl=') && covered.has('unconfined')
+  return [...new Set(needs).difference(covered)].filter((need) => !isUnconfined(need)).toSorted()
 }

@@ -4,7 +4,7 @@ import { has, isTrue, numberIn, objectIn, objectsIn, stringIn, stringsIn, valueI
 import { isExtendedResource } from '../devices/extended-resources.ts'
 import type { JsonObject } from '../json.ts'
 import { sharedNetworkPrefix } from '../pods/projects.ts'
-import { containersOf, defaultCapabilities, violationsOf } from '../pods/security-levels.ts'
+import { containersOf, defaultCapabilities, safeSysctls, violationsOf } from '../pods/security-levels.ts'
 import { ownIngressClass } from '../services/ingress-class.ts'
 import { onPeersAnnotation } from '../services/on-peers.ts'
 import { ownStorageClass } from '../volumes/classes.ts'
@@ -88,18 +88,32 @@ function containerNeeds(container: JsonObject, hasHostNetwork: boolean): Needs {
 }
 
 /** The baseline checks that have grants of their own. `unconfined` stands for all others. */
-const itemizedChecks = ['privileged', 'non-default capabilities', 'host namespaces', 'hostPath volumes', 'hostPort']
+const itemizedChecks = [
+  'privileged',
+  'non-default capabilities',
+  'host namespaces',
+  'hostPath volumes',
+  'hostPort',
+  'forbidden sysctls',
+]
+
+/** A Pod joins such a network by a label, and a Service gets its name resolved there. */
+const networkNeeds = (object: JsonObject): Needs =>
+  Object.keys(objectIn(object, 'metadata', 'labels'))
+    .filter((label) => label.startsWith(sharedNetworkPrefix))
+    .map((label) => `network=${label.slice(sharedNetworkPrefix.length)}`)
 
 function podNeeds(pod: JsonObject): Needs {
   const spec = objectIn(pod, 'spec')
   const isUnconfined = violationsOf(pod, 'baseline', Infinity).some(([check]) => !itemizedChecks.includes(check))
-  const networks = Object.keys(objectIn(pod, 'metadata', 'labels')).filter((key) => key.startsWith(sharedNetworkPrefix))
+  const sysctls = objectsIn(spec, 'securityContext', 'sysctls').map((sysctl) => stringIn(sysctl, 'name'))
   const repelling = objectsIn(spec, 'affinity', 'podAntiAffinity', 'requiredDuringSchedulingIgnoredDuringExecution')
   const repelsOthers = repelling.some((term) => has(term, 'namespaces') || has(term, 'namespaceSelector'))
   return [
     ...containersOf(pod).flatMap((container) => containerNeeds(container, isTrue(spec, 'hostNetwork'))),
     ...objectsIn(spec, 'volumes').flatMap((volume) => volumeNeeds(volume, pod)),
-    ...networks.map((label) => `network=${label.slice(sharedNetworkPrefix.length)}`),
+    ...networkNeeds(pod),
+    ...sysctls.filter((name) => !safeSysctls.includes(name)).map((name) => `sysctl=${name}`),
     ...when(isTrue(spec, 'hostNetwork'), 'host-network'),
     ...when(isTrue(spec, 'hostPID'), 'host-pid'),
     ...when(isTrue(spec, 'hostIPC'), 'host-ipc'),
@@ -129,6 +143,7 @@ function serviceNeeds(service: JsonObject): Needs {
     ...when(allocates || hasNodePorts, 'node-ports'),
     ...stringsIn(spec, 'externalIPs').map((address) => `address=${address}`),
     ...named('address', stringIn(spec, 'loadBalancerIP')),
+    ...networkNeeds(service),
   ]
 }
 

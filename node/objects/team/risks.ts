@@ -42,6 +42,9 @@ function riskOf(grant: string, folders: readonly Folder[]): string | undefined {
   if (grant === 'privileged') return 'amounts to root on the nodes'
   if (/^(host-network|capability=NET_(RAW|ADMIN))$/.test(grant))
     return 'bypasses the network policies of other projects'
+  // With these, a Pod can send packets from addresses that are not its own.
+  if (/^sysctl=net.*(forward|forwarding|nonlocal_bind)$/.test(grant))
+    return 'can bypass the network policies of other projects'
   const reachesNode = /^(unconfined|host-pid|host-ipc|volume-type=|capability=)/.test(grant)
   return reachesNode && !containedCapability.test(grant) ? 'can amount to root on the nodes' : undefined
 }

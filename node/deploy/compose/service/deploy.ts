@@ -65,6 +65,13 @@ function scheduleOf(service: Field): Schedule | undefined {
   return { cron, timeZone }
 }
 
+/** `true` restarts a container as soon as it is unhealthy, and a duration once it has been so for that long. */
+function maxUnhealthySecondsOf(service: Field): number | undefined {
+  const field = service.get('x-shoal').get('restart_unhealthy')
+  if (/^\d/.test(field.text() ?? '')) return field.seconds()
+  return field.flag() === true ? 0 : undefined
+}
+
 /** The first that is given. Docker takes 0 for no limit. */
 const amount = (...given: readonly (number | undefined)[]): number | undefined =>
   given.find((each) => each !== undefined && each > 0)
@@ -104,6 +111,7 @@ export function readDeploy(service: Field, reading: Reading): Deploy {
     parallelism: update.get('parallelism').count(),
     delaySeconds: update.get('delay').seconds(),
     ...restartOf(service),
+    maxUnhealthySeconds: maxUnhealthySecondsOf(service),
     endpointMode: deploy.get('endpoint_mode').oneOf('vip', 'dnsrr') ?? 'vip',
     labels: deploy.get('labels').record(),
   }

@@ -1,6 +1,7 @@
 // Reads how a service is reached and reaches others: ports, networks, names, and `x-shoal` with its hosts.
 import { posix } from 'node:path'
 import { plainAddress, plainNetwork } from '../../../objects/address-ranges.ts'
+import { dockerResolverAddress } from '../../../objects/docker/annotations.ts'
 import type { Field } from '../field.ts'
 import { portRange } from '../spellings.ts'
 import type { Allowed, ExposedPort, Port, Protocol, Service, Site } from '../types.ts'
@@ -104,9 +105,10 @@ function siteOf(field: Field): Site | undefined {
   const hosts = field.get('host').texts()
   const port = field.get('port').port()
   const paths = sitePathsOf(field.get('path'))
-  // `--host` prefers a service with a site, and a limit says nothing about the web.
+  // `--host` prefers a service with a site, and these keys say nothing about the web.
   const keys = field.tree?.kind === 'mapping' ? [...field.tree.entries.keys()] : []
-  return field.isSet && keys.join() !== 'allow' ? { hosts, port, ...paths, ...siteAnnotationsOf(field) } : undefined
+  const isOther = keys.length > 0 && keys.every((key) => key === 'allow' || key === 'restart_unhealthy')
+  return field.isSet && !isOther ? { hosts, port, ...paths, ...siteAnnotationsOf(field) } : undefined
 }
 
 function modeOf(field: Field, { findings }: Reading): Service['networkMode'] {
@@ -121,16 +123,29 @@ function modeOf(field: Field, { findings }: Reading): Service['networkMode'] {
   return undefined
 }
 
-function extraHostsOf(field: Field, { findings }: Reading): Service['extraHosts'] {
-  return field.items().flatMap((item) => {
+function extraHostsOf(field: Field): Pick<Service, 'extraHosts' | 'hostGatewayNames'> {
+  const entries = field.items().map((item) => {
     const text = item.requiredText()
     const [, name = '', written = ''] = (text.includes('=') ? /^([^=]+)=(.*)$/ : /^([^:]+):(.*)$/).exec(text) ?? []
     const address = plainAddress(written.replace(/^\[(.*)\]$/, '$1'))
-    if (address !== undefined) return [{ name, address }]
-    if (written !== 'host-gateway') throw item.mistake(`"${text}" is not of the form NAME=ADDRESS`)
-    findings.warn(item.origin, `${name} will not be found: the machines of a cluster have no common address`)
-    return []
+    if (address === undefined && written !== 'host-gateway')
+      throw item.mistake(`"${text}" is not of the form NAME=ADDRESS`)
+    return { name, address }
   })
+  return {
+    extraHosts: entries.flatMap(({ name, address }) => (address === undefined ? [] : [{ name, address }])),
+    hostGatewayNames: entries.filter(({ address }) => address === undefined).map(({ name }) => name),
+  }
+}
+
+function dnsServersOf(field: Field, { findings }: Reading): readonly string[] {
+  const addresses = field.texts().flatMap((text) => {
+    const address = plainAddress(text)
+    if (address === undefined) findings.warn(field.origin, `"${text}" is left out: it is not an IP address`)
+    // The container's resolver would ask itself.
+    return address === undefined || address === dockerResolverAddress ? [] : [address]
+  })
+  return [...new Set(addresses)]
 }
 
 type Networking = Pick<
@@ -144,6 +159,8 @@ type Networking = Pick<
   | 'aliases'
   | 'hostname'
   | 'extraHosts'
+  | 'hostGatewayNames'
+  | 'dnsServers'
   | 'dnsSearch'
   | 'dnsOptions'
 >
@@ -174,7 +191,8 @@ export function readNetworking(service: Field, reading: Reading): Networking {
     networkMode,
     aliases: aliases.filter((alias) => alias !== undefined),
     hostname,
-    extraHosts: extraHostsOf(service.get('extra_hosts'), reading),
+    ...extraHostsOf(service.get('extra_hosts')),
+    dnsServers: dnsServersOf(service.get('dns'), reading),
     dnsSearch: service.get('dns_search').texts(),
     dnsOptions: service.get('dns_opt').texts(),
   }

@@ -3,7 +3,6 @@
 import type { Finding, Origin, Service } from '../../compose/types.ts'
 import type { Converting } from '../converting.ts'
 import { objectName } from '../names.ts'
-import type { Exposure } from '../network/exposure.ts'
 import type { Storage } from '../storage/mounts.ts'
 import { serviceLabel } from '../types.ts'
 import { permissionNote } from './files.ts'
@@ -11,7 +10,6 @@ import { permissionNote } from './files.ts'
 /** What was decided about a service. */
 interface Planned {
   readonly service: Service
-  readonly exposure: Exposure
   readonly storage: Storage
   readonly isJob: boolean
 }
@@ -31,11 +29,9 @@ function processNotes({ service, isJob }: Planned): readonly Note[] {
   ]
 }
 
-function networkNotes({ service, exposure, isJob }: Planned, { project }: Converting): readonly Note[] {
+function networkNotes({ service, isJob }: Planned, { project }: Converting): readonly Note[] {
   const { replicas = 1, endpointMode } = service.deploy
-  const [published] = isJob ? [] : [...exposure.onPeers, ...exposure.picked]
   return [
-    [published?.at(), "the port is published on the nodes' addresses, but not on 127.0.0.1"],
     [
       replicas > 1 && endpointMode === 'vip' && !isJob && service.at('deploy', 'replicas'),
       'the name resolves to one address for all replicas; `deploy.endpoint_mode: dnsrr` gives one for each',

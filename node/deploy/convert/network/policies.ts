@@ -80,15 +80,6 @@ function openPorts(service: Service, exposure: Exposure, kind: 'limited' | 'unli
 /** Adds the policy of a service. Without a compose file nobody has asked for one. */
 export function addPolicy(service: Service, exposure: Exposure, converting: Converting): void {
   if (converting.project.source !== 'compose' || service.networkMode === 'host') return
-  for (const key of service.networks) {
-    const network = converting.project.networks.get(key)
-    if (network?.external === true) {
-      converting.findings.warn(
-        network.at('external'),
-        'services of other projects in this network are found as SERVICE.PROJECT',
-      )
-    }
-  }
   const neighbours = neighboursOf(service, converting)
   const ports = openPorts(service, exposure, 'unlimited')
   const limited = openPorts(service, exposure, 'limited')

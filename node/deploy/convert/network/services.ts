@@ -14,6 +14,7 @@ import { objectName } from '../names.ts'
 import type { PublishedPort, ServedHost } from '../types.ts'
 import { ingressAnnotations, siteAnnotations, sourceRanges } from './allow.ts'
 import { type Exposure, webPortName } from './exposure.ts'
+import { networkLabels } from './policies.ts'
 import type { WebSite } from './sites.ts'
 
 /** A Service with a cluster IP must list a port. This is that of the discard protocol. */
@@ -85,7 +86,13 @@ function addNames(
       ...(addressOf === undefined ? {} : { [addressOfAnnotation]: addressOf }),
       ...(others.length === 0 ? {} : { [otherNamesAnnotation]: others.join(',') }),
     }
-    addService(name, service, { annotations }, { clusterIP: 'None' }, converting)
+    addService(
+      name,
+      service,
+      { labels: networkLabels(service, converting), annotations },
+      { clusterIP: 'None' },
+      converting,
+    )
   }
 }
 

@@ -5,6 +5,7 @@ import { required } from '../../../../protocol/base/assert.ts'
 import { isWithin } from '../../compose/disk.ts'
 import type { Grant, Mount, Service } from '../../compose/types.ts'
 import { isConfidential } from '../contents.ts'
+import { withoutDocker } from '../../compose/unread.ts'
 import type { Converting } from '../converting.ts'
 import { objectName } from '../names.ts'
 import { isPinned } from '../placement.ts'
@@ -40,7 +41,7 @@ function mountingOf(
   if (mount.type === 'tmpfs') return { ...common, backing: memory(mount.sizeBytes) }
   if (mount.type === 'volume') return volumeMounting(mount, service, converting)
   if (/\/(docker|podman)\.sock$/.test(mount.source ?? '')) {
-    converting.findings.warn(mount.at(), 'is left out: the containers of the cluster do not run in Docker')
+    converting.findings.warn(mount.at(), `is left out: ${withoutDocker}`)
     return undefined
   }
   if (mount.isDevice === true) {

@@ -113,9 +113,9 @@ describe('deploy / convert / docker', () => {
     const { notes = [], objects, workloads } = converted(text).conversion
     deepEqual(
       notes.map(({ line }) => line),
-      [2, 2, 4],
+      [2, 2],
     )
-    match(notes.map(findingText).join('\n'), /compose\.yaml:4: .*not on 127\.0\.0\.1/)
+    match(notes.map(findingText).join('\n'), /compose\.yaml:2: .*loses the files outside its volumes/)
     deepEqual(
       workloads.map(({ readinessRule }) => readinessRule?.line),
       [4, 7],

@@ -1,0 +1,69 @@
+// `dns`, `host-gateway` and the sysctls that Kubernetes calls unsafe. Shoal 0.3.0 ignored them, so a service that it
+// has deployed gets them only when it restarts anyway (../../registries/postponing.ts). Pure.
+import {
+  dnsServersAnnotation,
+  hostGatewayAnnotation,
+  isNamespacedSysctl,
+} from '../../../objects/docker/network-settings.ts'
+import { dnsSubdomain } from '../../../objects/names.ts'
+import { safeSysctls } from '../../../objects/pods/security-levels.ts'
+import type { Service } from '../../compose/types.ts'
+import type { Converting } from '../converting.ts'
+import { getsDockerDefaults } from './defaults.ts'
+
+/** On a workload: its Pods have all of these settings that its service asks for. */
+export const networkSettingsAnnotation = 'shoal.dev/network-settings'
+
+const explanations = {
+  unchanged: 'takes effect once the service changes or is deployed with --pull',
+  olderNodes: 'needs a newer version than some nodes run; see `shoal upgrade`',
+}
+
+/** Why a service does not get the settings yet. */
+export type Postponement = keyof typeof explanations
+
+type Annotations = Readonly<Record<string, string>>
+
+const postponementOf = (service: Service, converting: Converting): Postponement | undefined =>
+  converting.options.postponed?.get(service.name) ?? (getsDockerDefaults(service, converting) ? undefined : 'unchanged')
+
+/** The service without the settings that it does not get yet. Warns of each. */
+export function withoutPostponed(service: Service, converting: Converting): Service {
+  const reason = postponementOf(service, converting)
+  if (reason === undefined) return service
+  const unsafe = Object.keys(service.sysctls).filter((name) => isNamespacedSysctl(name) && !safeSysctls.includes(name))
+  const origins = [
+    ...(service.dnsServers.length > 0 ? [service.at('dns')] : []),
+    ...(service.dnsSearch.includes('.') ? [service.at('dns_search')] : []),
+    ...(service.hostGatewayNames.length > 0 ? [service.at('extra_hosts')] : []),
+    ...unsafe.map((name) => service.at('sysctls', name)),
+  ]
+  if (!converting.awaitsImages) for (const origin of origins) converting.findings.warn(origin, explanations[reason])
+  return {
+    ...service,
+    dnsServers: [],
+    dnsSearch: service.dnsSearch.filter((domain) => domain !== '.'),
+    hostGatewayNames: [],
+    sysctls: Object.fromEntries(Object.entries(service.sysctls).filter(([name]) => !unsafe.includes(name))),
+  }
+}
+
+/** The annotations of the service's Pods. */
+export function networkSettingsOf(service: Service, { findings }: Converting): Annotations {
+  const names = service.hostGatewayNames.flatMap((name) => {
+    if (dnsSubdomain(name.toLowerCase()).length === 0) return [name.toLowerCase()]
+    findings.warn(service.at('extra_hosts'), `${name} is left out: Kubernetes does not take such a name`)
+    return []
+  })
+  const servers = service.networkMode === 'host' ? [] : service.dnsServers
+  return {
+    ...(servers.length === 0 ? {} : { [dnsServersAnnotation]: servers.join(',') }),
+    ...(names.length === 0 ? {} : { [hostGatewayAnnotation]: names.join(',') }),
+  }
+}
+
+/** The annotation of the service's workload, in a conversion that is deployed. */
+export function networkSettingsRecord(service: Service, converting: Converting): Annotations {
+  const isApplied = converting.options.postponed !== undefined && postponementOf(service, converting) === undefined
+  return isApplied ? { [networkSettingsAnnotation]: 'true' } : {}
+}

@@ -1,0 +1,49 @@
+// Chooses the services that do not get `dns`, `host-gateway` and unsafe sysctls in this deployment: those that would
+// restart only for their sake, and all that lack them while some node would not honour them.
+import { ifOutOfReach } from '../../client/errors.ts'
+import { nodes } from '../../client/resource-types.ts'
+import { networkSettingsFeature } from '../../objects/docker/network-settings.ts'
+import type { Project } from '../compose/types.ts'
+import { convert } from '../convert/convert.ts'
+import { networkSettingsAnnotation, type Postponement } from '../convert/docker/network-settings.ts'
+import { objectName } from '../convert/names.ts'
+import type { ConvertOptions } from '../convert/types.ts'
+import { serviceOf } from '../rollout/kinds.ts'
+import type { Session } from '../rollout/session.ts'
+import { unchangedServices } from './deployed.ts'
+
+type Postponed = ReadonlyMap<string, Postponement>
+
+const all = (services: Iterable<string>, reason: Postponement): Postponed =>
+  new Map([...services].map((name) => [name, reason]))
+
+/** False also for a user who may not list the nodes. */
+async function hasOlderNodes({ client }: Session): Promise<boolean> {
+  const listed = await client.resource(nodes).list({}).catch(ifOutOfReach(undefined))
+  const kubelets = (listed?.items ?? []).filter(({ status }) => status?.nodeInfo !== undefined)
+  return kubelets.some(({ status }) => status?.declaredFeatures?.includes(networkSettingsFeature) !== true)
+}
+
+/** `options` have the images as they are deployed. `isRestarted`: whether the user has asked for a service's restart. */
+export async function postponedServices(
+  session: Session,
+  project: Project,
+  options: ConvertOptions,
+  isRestarted: (service: string) => boolean,
+): Promise<Postponed> {
+  const live = options.live ?? []
+  const applied = live.filter(({ metadata }) => metadata.annotations?.[networkSettingsAnnotation] !== undefined)
+  const lacking = project.services
+    .map(({ name }) => name)
+    .filter((name) => !applied.some((object) => serviceOf(object) === objectName(name)))
+  if (lacking.length === 0) return new Map()
+  if (await hasOlderNodes(session)) return all(lacking, 'olderNodes')
+  const candidates = all(
+    lacking.filter((name) => !isRestarted(name)),
+    'unchanged',
+  )
+  if (live.length === 0 || candidates.size === 0) return new Map()
+  const { workloads } = convert(project, { ...options, postponed: candidates })
+  const compared = workloads.filter(({ service }) => candidates.has(service))
+  return all(await unchangedServices(session, compared, live), 'unchanged')
+}

@@ -1,0 +1,34 @@
+// Docker's `dns`, `host-gateway` and `sysctls`, as a Pod with Docker's defaults asks its node for them. Pure.
+import { plainAddress } from '../address-ranges.ts'
+import type { Pod } from '../generated/core-v1.ts'
+import { dnsSubdomain } from '../names.ts'
+import { hasDockerDefaults } from './annotations.ts'
+
+/** The DNS servers for names outside the cluster, separated by commas. They are asked from the Pod's network. */
+export const dnsServersAnnotation = 'shoal.dev/dns-servers'
+/** The names that lead to the Pod's node, separated by commas. */
+export const hostGatewayAnnotation = 'shoal.dev/host-gateway'
+
+/** In a Node's `declaredFeatures`: its kubelet honours these settings. */
+export const networkSettingsFeature = 'DockerNetworkSettings'
+
+const listOf = (pod: Pod, annotation: string): readonly string[] =>
+  hasDockerDefaults(pod) ? (pod.metadata.annotations?.[annotation]?.split(',') ?? []) : []
+
+/** The valid addresses in {@link dnsServersAnnotation}. A Pod in the host's network has `dnsConfig` instead. */
+export const dnsServersOf = (pod: Pod): readonly string[] =>
+  pod.spec?.hostNetwork === true ? [] : listOf(pod, dnsServersAnnotation).flatMap((text) => plainAddress(text) ?? [])
+
+/** The valid names in {@link hostGatewayAnnotation}. */
+export const hostGatewayNamesOf = (pod: Pod): readonly string[] =>
+  listOf(pod, hostGatewayAnnotation).filter((name) => dnsSubdomain(name).length === 0)
+
+/** Whether the kernel has this sysctl once for each network namespace or IPC namespace. Docker sets only those. */
+export const isNamespacedSysctl = (name: string): boolean =>
+  /^(net\..+|fs\.mqueue\..+|kernel\.(sem|msg(max|mnb|mni)|shm(all|max|mni|_rmid_forced)))$/.test(name)
+
+/** Whether the Pod's sysctls take the IPv6 address from its interface. */
+export function disablesIpv6({ spec }: Pod): boolean {
+  const sysctls = spec?.securityContext?.sysctls ?? []
+  return sysctls.some(({ name, value }) => /^net\.ipv6\.conf\.(all|eth0)\.disable_ipv6$/.test(name) && value !== '0')
+}
