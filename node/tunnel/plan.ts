@@ -124,11 +124,15 @@ export const guardedRanges = ({ range, pods, hasIpv6 }: Omit<OwnEnd, 'id'>): rea
   ...(hasIpv6 ? [machineNetworkIpv6, podNetworkIpv6] : []),
 ]
 
+/** Lines for `ip -batch`. systemd-networkd removes the routes of other programs, except those of this protocol. */
+const guardLines = (own: OwnEnd): readonly string[] =>
+  guardedRanges(own).map((network) => `route replace unreachable ${network} metric ${refusalMetric} proto kernel`)
+
 /** Lines for `ip -batch` that give the device its addresses. Masquerading takes the first one. */
 export function ownEndLines(own: OwnEnd, mtu: number): readonly string[] {
   const { range, id, hasIpv6 } = own
   return [
-    ...guardedRanges(own).map((network) => `route replace unreachable ${network} metric ${refusalMetric}`),
+    ...guardLines(own),
     `link set ${deviceName} mtu ${mtu} up`,
     `addr replace ${addressOf(range, id)}/32 dev ${deviceName}`,
     `addr replace ${linkAddressOf(range, id)}/32 dev ${deviceName} scope link`,

@@ -3,6 +3,7 @@
 // In a large cluster it also notes to which machines packets go.
 import { linkRangeOf, machineNetworkIpv6, ownRangeOf } from '../../protocol/paths/addresses.ts'
 import type { Endpoint } from '../../protocol/paths/types.ts'
+import { isReplyThroughEntry } from '../network/clients/rules.ts'
 import { podNetworkIpv6 } from '../objects/services/ip-families.ts'
 import { punchSeconds, punchTtl, trafficSeconds } from './limits.ts'
 import { deviceName, type TunnelSettings } from './types.ts'
@@ -39,6 +40,24 @@ function trafficRules(range: string, pods: string): string {
     ip daddr ${ownRangeOf(range)} update @talking { ip daddr } accept
     ip6 daddr ${podNetworkIpv6} update @talking6 { ip6 daddr & ffff:ffff:ffff:ffff:: } accept
     ip6 daddr ${machineNetworkIpv6} update @talking6 { ip6 daddr }
+  }
+`
+}
+
+/**
+ * Drops what belongs in the tunnel and is about to leave by another interface. The unreachable routes of plan.ts do the
+ * same, so either may be missing. A node that is moved to a LAN whose addresses overlap the Pods' still reaches that
+ * LAN. Replies to a client that came through another node belong in the tunnel too (../network/clients).
+ */
+function containingRules(range: string, pods: string): string {
+  return `  chain contain {
+    type filter hook postrouting priority filter;
+    oifname "shoal*" accept
+    oifname "lo" accept
+    iifname != "shoal*" meta oiftype ether rt ip nexthop ${pods} accept
+    ip daddr { ${range}, ${pods} } drop
+    ip6 daddr { ${machineNetworkIpv6}, ${podNetworkIpv6} } drop
+    ${isReplyThroughEntry} drop
   }
 `
 }
@@ -83,7 +102,7 @@ export function tunnelRules(
     type filter hook output priority filter;
     udp sport ${port} @th,64,8 1 ip daddr . udp dport @punching ip ttl set ${punchTtl}
   }
-${notesTraffic ? trafficRules(range, pods) : ''}}
+${containingRules(range, pods)}${notesTraffic ? trafficRules(range, pods) : ''}}
 `
 }
 

@@ -79,6 +79,9 @@ const elements = (items: readonly string[]): string => (items.length === 0 ? '' 
 
 const hasRole = (role: number): string => `ct mark & ${roleBits} == ${role}`
 
+/** Matches the replies to a client whose connection entered the cluster at another node. */
+export const isReplyThroughEntry = `ct direction reply ${hasRole(marks.endpoint)}`
+
 function familyRules({ family, podCidr, clusterCidr }: PodRanges, targets: readonly ClientNode[]): string {
   const [ip, type, mask] =
     family === 'IPv4' ? ['ip', 'ipv4_addr', '255.255.255.0'] : ['ip6', 'ipv6_addr', 'ffff:ffff:ffff:ffff::']
@@ -151,7 +154,7 @@ ${ranges.map((one) => familyRules(one, targets)).join('\n')}
   chain output {
     type filter hook output priority filter;
     oifname ${device} drop
-    ct direction reply ${hasRole(marks.endpoint)} drop
+    ${isReplyThroughEntry} drop
   }
 }
 `
