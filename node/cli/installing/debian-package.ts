@@ -28,6 +28,7 @@ import {
   runtimeConfig,
   units,
 } from './machine-files.ts'
+import { networkManagerFiles } from './network-managers.ts'
 import { unitFile } from './units.ts'
 
 export interface DebianPackageOptions {
@@ -111,6 +112,7 @@ export async function makeDebianPackage(
     put('etc/default/shoal', defaults)
     put('etc/shoal/containerd.toml', runtimeConfig('/usr/lib/cni'))
     put(`usr/lib/${logindFile}`, logindConfig)
+    for (const [file, text] of Object.entries(networkManagerFiles)) put(`usr/lib/${file}`, text)
     // Not a conffile, so that it goes with the units.
     put(needrestartFile, needrestartConfig)
     mkdirSync(join(root, 'usr/lib/systemd/system'), { recursive: true })

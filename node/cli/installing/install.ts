@@ -21,6 +21,7 @@ import { makeDebianPackage } from './debian-package.ts'
 import {
   defaults, fillProgram, logindConfig, logindFile, needrestartConfig, needrestartFile, place, runtimeConfig, units,
 } from './machine-files.ts'
+import { networkManagerFiles } from './network-managers.ts'
 import { unitFile } from './units.ts'
 import { type ProxySources, takeAuthorities, takeProxy } from './proxy.ts'
 import { removeCopy, replaceCopy } from './replacing.ts'
@@ -72,8 +73,12 @@ export async function install(options: InstallOptions, progress: Progress): Prom
   write(runtime, `# Written by \`shoal install\`, which overwrites changes.\n${runtimeConfig(options.cniPlugins)}`)
   mkdirSync(under('/etc/default'), { recursive: true })
   if (!existsSync(under('/etc/default/shoal'))) write(under('/etc/default/shoal'), defaults)
-  mkdirSync(dirname(under(`/etc/${logindFile}`)), { recursive: true })
-  write(under(`/etc/${logindFile}`), logindConfig)
+  for (const [file, text] of Object.entries({ [logindFile]: logindConfig, ...networkManagerFiles })) {
+    mkdirSync(dirname(under(`/etc/${file}`)), { recursive: true })
+    write(under(`/etc/${file}`), text)
+    // systemd-networkd does not run as root, and the umask may be private.
+    chmodSync(under(`/etc/${file}`), 0o644)
+  }
   mkdirSync(dirname(under(needrestartFile)), { recursive: true })
   write(under(needrestartFile), needrestartConfig)
   placeUnits(under)

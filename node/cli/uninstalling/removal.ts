@@ -5,6 +5,7 @@ import { daemonOptions } from '../../config/options.ts'
 import { mountPoints } from '../../platform/files/mount-points.ts'
 import { runCommand } from '../../platform/processes.ts'
 import { logindFile, needrestartFile, place, units } from '../installing/machine-files.ts'
+import { networkManagerFiles } from '../installing/network-managers.ts'
 import { removeCopy } from '../installing/replacing.ts'
 import { uninstallFailed } from './errors.ts'
 
@@ -65,7 +66,7 @@ export function stopNode(dataDirectory: string): Promise<void> {
 async function removeInstalledFiles(): Promise<void> {
   for (const unit of units)
     for (const folder of ['multi-user.target.wants', '.']) rmSync(join(unitFolder, folder, unit), { force: true })
-  rmSync(join('/etc', logindFile), { force: true })
+  for (const file of [logindFile, ...Object.keys(networkManagerFiles)]) rmSync(join('/etc', file), { force: true })
   rmSync(join('/', needrestartFile), { force: true })
   removeLinkInto(place, '/usr/local/bin/shoal')
   if (!existsSync(join(place, '.git'))) removeCopy(place)

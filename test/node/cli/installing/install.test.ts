@@ -34,6 +34,8 @@ describe('cli / installing / install', () => {
     equal(readlinkSync(join(root, 'etc/systemd/system/multi-user.target.wants/shoal.service')), '/etc/systemd/system/shoal.service')
     equal(readlinkSync(join(root, 'etc/systemd/system/multi-user.target.wants/shoal-shutdown.service')), '/etc/systemd/system/shoal-shutdown.service')
     match(textOf(root, 'etc/systemd/logind.conf.d/zz-shoal.conf'), /^InhibitDelayMaxSec=300$/m)
+    match(textOf(root, 'etc/systemd/network/00-shoal.network'), /^Unmanaged=yes$/m)
+    match(textOf(root, 'etc/NetworkManager/conf.d/shoal.conf'), /^managed=0$/m)
     equal(existsSync(join(root, 'opt/shoal/bundle')), false)
   })
 
