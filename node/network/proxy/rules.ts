@@ -67,6 +67,27 @@ const insideSlots = 65_536
 const chainName = (node: boolean, slots: number, stickySeconds: number | undefined, inside: boolean): string =>
   `${node ? 'n' : 's'}${stickySeconds === undefined ? `r${slots}` : `h${slots}t${stickySeconds}`}${inside ? 'i' : ''}`
 
+/** The type of the key of a note about a client; see chainRules. */
+function clientType(family: Family, isNode: boolean): string {
+  if (family === 'IPv6') return 'mark'
+  return isNode ? 'ipv4_addr . inet_proto . inet_service' : 'ipv4_addr . ipv4_addr . inet_proto . inet_service'
+}
+
+/** The map in which a chain with session affinity notes clients. Chains with the same timeout share it. */
+const affinityMap = (name: string, seconds: string): string => `${name.startsWith('n') ? 'node_' : ''}affinity_${seconds}`
+
+/** The commands that make a chain. The timeout of affinity is the map's own: nft before 1.0.6 drops that of an `update`. */
+function chainCommands(name: string, family: Family): readonly string[] {
+  const table = tableOf(family)
+  const rules = chainRules(name, family).map((rule) => `add rule ${table} ${name} ${rule}`)
+  const chain = [`add chain ${table} ${name}`, ...rules]
+  const [, seconds] = /t(\d+)/.exec(name) ?? []
+  if (seconds === undefined) return chain
+  const type = `${clientType(family, name.startsWith('n'))} : mark`
+  const definition = `type ${type}; flags dynamic,timeout; timeout ${seconds}s; size ${affinityClients};`
+  return [`add map ${table} ${affinityMap(name, seconds)} { ${definition} }`, ...chain]
+}
+
 function chainRules(name: string, family: Family): readonly string[] {
   const { ip } = words[family]
   if (name.startsWith('e')) return [`meta mark set numgen random mod ${name.slice(1)} dnat ${ip} to ${ip} daddr . meta l4proto . meta mark map @every_endpoints`]
@@ -75,11 +96,11 @@ function chainRules(name: string, family: Family): readonly string[] {
   const frontend = prefix === '' ? `${ip} daddr . meta l4proto . th dport` : 'meta l4proto . th dport'
   const [slots, seconds] = name.slice(2).replace('i', '').split('t')
   if (seconds === undefined) return [`meta mark set numgen random mod ${slots}${offset} dnat ${ip} to ${frontend} . meta mark map @${prefix}endpoints`]
-  const affinity = `@${prefix}affinity`
+  const affinity = `@${affinityMap(name, seconds)}`
   // nft (1.0.6) cannot note a key of more than 16 bytes. A number made of it does: should two clients share one, they share a backend.
   const client = family === 'IPv4' ? `ip saddr . ${frontend}` : `jhash ip6 saddr . ${frontend} mod 4294967295 seed 0x2`
   const noted = family === 'IPv4' ? client : `${client} meta mark set meta mark`
-  const note = `update ${affinity} { ${client} timeout ${seconds}s : meta mark }`
+  const note = `update ${affinity} { ${client} : meta mark }`
   const lead = `dnat ${ip} to ${frontend} . meta mark map @${prefix}sticky_endpoints`
   const slot = `meta mark set ${frontend} . meta mark map @${prefix}sticky_slots`
   // The first backend follows from the client's address, so that peers and reloads choose the same. A client whose note has run out
@@ -222,7 +243,7 @@ export function change(before: Elements, after: Elements, chains: ReadonlySet<st
   const lines: string[] = []
   const table = tableOf(family)
   for (const chain of chainsOf(after)) {
-    if (!chains.has(chain)) lines.push(`add chain ${table} ${chain}`, ...chainRules(chain, family).map((rule) => `add rule ${table} ${chain} ${rule}`))
+    if (!chains.has(chain)) lines.push(...chainCommands(chain, family))
   }
   const added: string[] = []
   for (const map of maps) {
@@ -237,8 +258,6 @@ export function change(before: Elements, after: Elements, chains: ReadonlySet<st
 /** The whole table of a family from nothing, as one transaction that replaces what was there. */
 export function wholeTable(context: RulesContext, elements: Elements): string {
   const { ip, type, loopback } = words[context.family]
-  // The key of a note about a client; see chainRules.
-  const client = (frontend: string): string => (context.family === 'IPv4' ? `ipv4_addr . ${frontend}` : 'mark')
   const standIn = standInRules(context)
   // Clients outside keep their address if ../clients/rules.ts takes their connection. Otherwise those of the Internet get a stand-in.
   // The others are masqueraded on their way to Pods elsewhere and to other machines, but not on that to containers of Docker,
@@ -252,6 +271,8 @@ export function wholeTable(context: RulesContext, elements: Elements): string {
   const toDns = (rule: string): string => (context.dnsAddress === undefined ? '' : `    ${ip} daddr ${context.dnsAddress} meta l4proto { tcp, udp } th dport ${rule}\n`)
   // Only where a connection begins: answers to the machine's own programs come in at this address too, at any port.
   const onlyNames = toDns(`!= ${dnsServerPort} ct state new goto reject_it`)
+  // Source ranges are checked again where the destination is translated. A packet that is between the two hooks while
+  // the table is loaded, as after `flush ruleset`, has not met the first check.
   const frame = `add table ${ip} ${tableName}
 delete table ${ip} ${tableName}
 table ${ip} ${tableName} {
@@ -266,12 +287,10 @@ table ${ip} ${tableName} {
   map node_endpoints { type inet_proto . inet_service . mark : ${type} . inet_service; }
   map sticky_slots { type ${type} . inet_proto . inet_service . mark : mark; }
   map sticky_endpoints { type ${type} . inet_proto . inet_service . mark : ${type} . inet_service; }
-  map affinity { type ${client('ipv4_addr . inet_proto . inet_service')} : mark; flags dynamic,timeout; size ${affinityClients}; }
-  set seen { type ${client('ipv4_addr . inet_proto . inet_service')}; flags dynamic,timeout; size ${affinityClients}; }
+  set seen { type ${clientType(context.family, false)}; flags dynamic,timeout; size ${affinityClients}; }
   map node_sticky_slots { type inet_proto . inet_service . mark : mark; }
   map node_sticky_endpoints { type inet_proto . inet_service . mark : ${type} . inet_service; }
-  map node_affinity { type ${client('inet_proto . inet_service')} : mark; flags dynamic,timeout; size ${affinityClients}; }
-  set node_seen { type ${client('inet_proto . inet_service')}; flags dynamic,timeout; size ${affinityClients}; }
+  set node_seen { type ${clientType(context.family, true)}; flags dynamic,timeout; size ${affinityClients}; }
   set refused { type ${type} . inet_proto . inet_service; }
   set refused_ports { type inet_proto . inet_service; }
   set limited { type ${type} . inet_proto . inet_service; }
@@ -297,20 +316,20 @@ ${toDns(`53 dnat to ${context.dnsAddress}:${dnsServerPort}`)}    ${ip} saddr ${c
     ${ip} daddr . meta l4proto vmap @every_port
     fib daddr type local ${ip} daddr != ${loopback} meta l4proto . th dport vmap @node_ports
   }
-  chain admit {
-    type filter hook prerouting priority mangle;
-${toDns('53 accept')}    ${ip} daddr . meta l4proto . th dport @limited goto admit_limited
+  chain admit { type filter hook prerouting priority mangle; jump check_source; }
+  chain check_source {
+${toDns('53 return')}    ${ip} daddr . meta l4proto . th dport @limited goto admit_limited
     meta l4proto . th dport @node_limited ct direction original iifname != "lo" fib daddr type local goto admit_on_node
   }
   chain admit_on_node {
-${protocols.map((protocol) => `    ${protocol} dport . ${ip} saddr @node_admitted_${protocol} accept`).join('\n')}
+${protocols.map((protocol) => `    ${protocol} dport . ${ip} saddr @node_admitted_${protocol} return`).join('\n')}
     drop
   }
   chain admit_limited {
-${protocols.map((protocol) => `    ${ip} daddr . ${protocol} dport . ${ip} saddr @admitted_${protocol} accept`).join('\n')}
+${protocols.map((protocol) => `    ${ip} daddr . ${protocol} dport . ${ip} saddr @admitted_${protocol} return`).join('\n')}
     drop
   }
-  chain prerouting { type nat hook prerouting priority dstnat; jump dispatch; }
+  chain prerouting { type nat hook prerouting priority dstnat; jump check_source; jump dispatch; }
   chain mark_external {
     type filter hook prerouting priority -99;
     ct status & (dnat | confirmed) == dnat iifname != "shoal*" ${ip} saddr != ${context.clusterCidr} ${ip} daddr ${context.clusterCidr} meta mark set ${marks.external}

@@ -10,7 +10,7 @@ const definitionOf = (table: string, text: string): string =>
 /** Each as `chain NAME`, `set NAME` or `map NAME`. */
 function objectsIn(definition: string): readonly string[] {
   const inBlocks = definition.match(/(?<=^[ \t]+)(?:chain|set|map) \S+(?= \{)/gm) ?? []
-  const added = definition.matchAll(/^add chain \S+ \S+ (\S+)/gm).map(([, name]) => `chain ${name}`)
+  const added = definition.matchAll(/^add (chain|map) \S+ \S+ (\S+)/gm).map(([, kind, name]) => `${kind} ${name}`)
   return [...inBlocks, ...added]
 }
 

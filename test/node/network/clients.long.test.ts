@@ -2,6 +2,7 @@
 import { deepEqual } from 'node:assert/strict'
 import type { Peers } from '../../../node/network/policy/model.ts'
 import { policyRules } from '../../../node/network/policy/rules.ts'
+import { tunnelRules } from '../../../node/tunnel/rules.ts'
 import { skipBecause } from '../../runner/skip.ts'
 import { atEntry, entry, home, nft, outputOf, pod, rangesOf } from '../../support/network/two-nodes.ts'
 
@@ -26,6 +27,22 @@ describe('network / clients', function () {
 
   it("shows the Pod its client's address, and admits only the listed clients to a limited port", () => {
     deepEqual(outputOf('both 2 80; both 3 81; both 2 81'), [...stranger, ...office, ...closed])
+  })
+
+  it('refuses a stranger whose packet has passed the filter hook before the rules were loaded', () => {
+    const emptied = 'nft "flush chain ip shoal admit; flush chain ip6 shoal admit"'
+    deepEqual(outputOf(emptied, 'both 3 81; both 2 81'), [...office, ...closed])
+  })
+
+  it('sends no reply past the entry node while the way back is missing', () => {
+    const tunnel = tunnelRules({ range: '10.248.0.0/22', pods: '10.244.0.0/14', port: 7447, listensAt: [] }, false)
+    const cable = `at home ip link add wan up type veth peer name router; at home ip link set wan arp off
+      at home ip link set router up; at home ip route add default dev wan; at home ip route flush table 7449
+      at home sysctl -q net.ipv4.conf.{all,shoal/in}.rp_filter=0
+      at home nft 'table ip wire { chain out { type filter hook postrouting priority 1000; oifname wan counter; }; }'`
+    const visit = `seen 192.0.2.2 192.0.2.1:80; at home nft list table ip wire | grep -c 'packets 0' || true`
+    const unguarded = 'at home nft flush chain inet shoal_tunnel contain'
+    deepEqual(outputOf(nft('at home', tunnel), cable, visit, unguarded, visit), ['closed', '1', 'closed', '0'])
   })
 
   it('carries long streams, and datagrams that exceed the MTU of the path', () => {

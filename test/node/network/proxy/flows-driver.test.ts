@@ -99,8 +99,9 @@ console.log(JSON.stringify(await driver.targets()))
   it('a client keeps its Pod while others come and go, and gets another when its own is gone', () => {
     const all = elementsOf([rule(['10.244.1.2', '10.244.1.3', '10.244.1.4'], 600)])
     const ask = 'for i in 1 2 3 4; do exec 3<>/dev/tcp/10.96.0.80/80; read answer <&3; exec 3>&-; echo $answer; done\n'
-    const first = inNamespace(`${load(wholeTable(context, all))}${pods(2, 3, 4)}${ask}nft list map ip shoal affinity\n`)
-    match(first, /timeout 10m expires/)
+    const first = inNamespace(`${load(wholeTable(context, all))}${pods(2, 3, 4)}${ask}nft list map ip shoal affinity_600\n`)
+    // The map's own timeout: nft before 1.0.6 drops one that a rule gives.
+    match(first, /^\s+timeout 10m$[^]* expires /m)
     const own = /^\d/.exec(first)?.[0] ?? ''
     deepEqual(first.split('\n').slice(0, 4), [own, own, own, own])
     const addresses = ['2', '3', '4'].map((n) => `10.244.1.${n}`)
