@@ -1,5 +1,6 @@
 // Runs `ip` and `bridge` of iproute2 and throws what they refuse; whoever asks whether something is there runs them
 // itself.
+import { parseIfIntact } from '../platform/files/damaged.ts'
 import { runCommand } from '../platform/processes.ts'
 import { commandFailed } from './errors.ts'
 import { commandTimeoutMs } from './limits.ts'
@@ -15,6 +16,15 @@ async function run(program: 'ip' | 'bridge', args: readonly string[], input?: st
 
 /** Runs one `ip` command; answers what it says. */
 export const ip = (...args: readonly string[]): Promise<string> => run('ip', args)
+
+/** The entries that a `show` command lists. Output that is no list is an error, and never means that nothing is there. */
+export async function listed<Entry>(program: 'ip' | 'bridge', ...args: readonly string[]): Promise<readonly Entry[]> {
+  const entries = parseIfIntact<readonly Entry[]>(await run(program, ['-json', ...args]))
+  if (entries === undefined || !Array.isArray(entries))
+    throw commandFailed.make({ command: `${program} ${args.join(' ')}`, reason: 'its output is not a JSON list' })
+  // Some versions print an empty object for each entry that the command filters out.
+  return entries.filter((entry) => Object.keys(entry).length > 0)
+}
 
 /** Runs these lines of `ip` or `bridge`, all of them though one fails, and throws if one did. */
 export async function batch(program: 'ip' | 'bridge', lines: readonly string[]): Promise<void> {

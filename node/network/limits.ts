@@ -27,8 +27,10 @@ export const selectionListedMs = { atStart: 30_000, later: 3_000 } as const
 export const namespacesWatchedApart = 8
 /** While policies name more Pods of other machines than this, changes of these gather for up to a second before the rules are made anew. */
 export const promptPolicyPods = 1_000
-/** How often rules are checked without a notification of the kernel, which sends none for the legacy iptables. */
+/** How often that is checked of which the kernel sends no notification: most settings, and the legacy iptables. */
 export const rulesCheckEveryMs = 10_000
+/** How often the rest is checked, in case a notification was lost. */
+export const kernelCheckEveryMs = 60_000
 /** Commands to forget tracked connections that may wait; more are dropped, and those connections end by their own timeout. */
 export const purgesWaiting = 10_000
 /** Connections to the health check port of one Service; further ones are closed. */

@@ -180,7 +180,10 @@ export class Network implements Startable {
     const flows = new FlowsDriver(families.map(({ clusterCidr }) => clusterCidr), this.#deps.logger)
     // A resolver that keeps its socket, as nginx does, would stay with port 53 if it has asked while no rule was there.
     const dns = { address: dnsAddress, protocol: 'udp', port: 53 } as const
-    const driver = new NftDriver(families, this.#deps.logger, () => flows.purge([{ kind: 'frontend', frontend: dns, backend: dns }]))
+    const driver = new NftDriver(families, this.#deps.logger, {
+      before: () => this.#policies.check(),
+      after: () => flows.purge([{ kind: 'frontend', frontend: dns, backend: dns }]),
+    })
     this.#driver = driver
     const peerPorts = new PeerPorts({
       ...this.#deps,
@@ -195,11 +198,13 @@ export class Network implements Startable {
     const edge = required(this.#edge, 'the supervisor of the edge process')
     await this.#moveDns(edge, zone)
     if (this.#stopped) return
-    this.#proxy = new Proxy({ ...this.#deps, driver, flows, peerPorts }, this.#options.nodeName)
+    const proxy = new Proxy({ ...this.#deps, driver, flows, peerPorts }, this.#options.nodeName)
+    this.#proxy = proxy
     for (const begun of this.#proxyWaiters.splice(0)) begun()
     this.#endings.push(onRulesetChange(this.#deps, () => this.#checkRules()))
-    await this.#proxy.start()
     await this.#policies.start()
+    if (this.#stopped) return
+    await proxy.start()
     this.#clients = new ClientAddresses(this.#deps, { nodeName: this.#options.nodeName, ranges: families, podMtu: this.#overlay.podMtu() })
     this.#clients.start()
     this.#endings.push(this.#rehearsal.follow())
@@ -209,7 +214,8 @@ export class Network implements Startable {
     await addDnsAddress(dnsAddress)
     const networks = families.flatMap(({ family, clusterCidr }) => [clusterCidr, ...this.#backend.networks ?? []].filter((network) => familyOf(network) === family))
     // After the proxy: the kernel has the settings of conntrack once a rule asks for connections.
-    this.#endings.push(keepKernel(this.#deps, { dnsAddress, networks }))
+    const serviceNetworks = families.flatMap((one) => one.serviceCidr ?? [])
+    this.#endings.push(keepKernel(this.#deps, { dnsAddress, networks, serviceNetworks }))
     this.#endings.push(edge.serveZone(zone))
     if (!this.#options.entrances) {
       // It may have been trusted before.

@@ -5,6 +5,7 @@ import { runCommand } from '../platform/processes.ts'
 import { type CommandResult, killedStatus } from '../platform/standing-shells.ts'
 import { commandFailed } from './errors.ts'
 import { commandTimeoutMs } from './limits.ts'
+import { ownTransactions } from './tables/own-transactions.ts'
 
 /** This daemon's calls of nft, by kinds that can hang apart: the kernel lists rules without its lock for changes. */
 export const nftWork = { reads: new WorkWatch(), transactions: new WorkWatch(), session: new WorkWatch() } as const
@@ -22,7 +23,9 @@ export const readRules = (...args: readonly string[]): Promise<CommandResult> =>
 export const nftRefused = (reason: string): ReturnType<typeof commandFailed.make> => commandFailed.make({ command: 'nft', reason: reason.trim().slice(0, 500) })
 
 /** Runs one transaction; throws what nft said. */
-export async function transact(script: string): Promise<void> {
+export const transact = (script: string): Promise<void> => ownTransactions.count(script, () => runScript(script))
+
+async function runScript(script: string): Promise<void> {
   const running = runCommand('nft', ['-f', '-'], { input: script, timeoutMs: commandTimeoutMs })
   // A large one takes long on any node.
   const isWatched = script.length <= watchedTransactionMaxChars

@@ -30,8 +30,8 @@ export class TunnelBackend implements OverlayBackend {
   }
 
   /** The tunnel looks after its own device. */
-  isIntact(): boolean {
-    return this.#vxlan?.isIntact() ?? true
+  async missing(): Promise<readonly string[]> {
+    return (await this.#vxlan?.missing()) ?? []
   }
 
   async setUp(own: OwnEnd): Promise<{ readonly mtu: number }> {

@@ -1,12 +1,13 @@
 // Keeps the device, its routes and its rules as the tunnel wants them, one program at a time. After a failure, and if
 // the device is gone, it reads what is there and sets all that differs. It decides nothing: plan.ts and rules.ts say
 // what is wanted.
-import { machineNetworkIpv6 } from '../../protocol/paths/addresses.ts'
+import { linkRangeOf, machineNetworkIpv6 } from '../../protocol/paths/addresses.ts'
 import { endpointText, isLoopback } from '../../protocol/paths/endpoints.ts'
 import type { Endpoint } from '../../protocol/paths/types.ts'
 import { batch } from '../network/iproute.ts'
-import { countRoutes } from '../network/kernel/routes.ts'
+import { missingOf, unrouted } from '../network/kernel/devices.ts'
 import { transact } from '../network/nft.ts'
+import { foreignEdits } from '../network/tables/monitor.ts'
 import { replaceTables } from '../network/tables/replace.ts'
 import { runCommand } from '../platform/processes.ts'
 import { askDevice, type DevicePeer, ensureDevice, portError, removeDevice, setDevice } from './device.ts'
@@ -16,6 +17,9 @@ import {
   allowedIps,
   type Destination,
   deviceChange,
+  guardedRanges,
+  guardLines,
+  ownAddresses,
   type OwnEnd,
   ownEndLines,
   routeChange,
@@ -48,6 +52,8 @@ export class Kernel {
   readonly #own: OwnEnd
   /** What is set; undefined if that is not known. */
   #inForce: { readonly allowed: AllowedIps; readonly routes: ReadonlyMap<string, number> } | undefined
+  /** As counted before the rules were last loaded. */
+  #foreignEdits = 0
   /** Until when handshakes to these endpoints die on the way. */
   readonly #punching = new Map<string, number>()
 
@@ -64,7 +70,10 @@ export class Kernel {
   async setUp(mtu: number, notesTraffic: boolean): Promise<void> {
     this.#inForce = undefined
     try {
+      this.#foreignEdits = foreignEdits()
       await replaceTables(tunnelRules(this.#settings, notesTraffic))
+      // Also if the device cannot be made.
+      await batch('ip', guardLines(this.#own))
       const { peers } = await ensureDevice(this.#settings)
       await batch('ip', ownEndLines(this.#own, mtu))
       const routes = await routed('dev', deviceName, 'metric', String(routeMetric))
@@ -118,10 +127,18 @@ export class Kernel {
     return undefined
   }
 
-  /** Whether routes that were set are gone, as after the device was down for a moment. */
-  lacksRoutes(): boolean {
-    const ipv4 = [...(this.#inForce?.routes.keys() ?? [])].filter((network) => !network.includes(':'))
-    return countRoutes(deviceName, routeMetric) < ipv4.length
+  /** What other programs have removed or changed of what was set, for the log. `mtu` is that of `setUp`. */
+  async missing(mtu: number): Promise<readonly string[]> {
+    const routes = [linkRangeOf(this.#own.range), ...(this.#inForce?.routes.keys() ?? [])]
+    return [
+      ...(await missingOf({ name: deviceName, mtu, addresses: ownAddresses(this.#own), routes })),
+      ...(await unrouted(guardedRanges(this.#own), 'type', 'unreachable')),
+    ]
+  }
+
+  /** Whether another program may have changed the rules since they were set. */
+  get areRulesEdited(): boolean {
+    return this.#foreignEdits !== foreignEdits()
   }
 
   /** Somebody may have flushed rules or routes: the next run sets all of them. */

@@ -125,14 +125,20 @@ export const guardedRanges = ({ range, pods, hasIpv6 }: Omit<OwnEnd, 'id'>): rea
 ]
 
 /** Lines for `ip -batch`. systemd-networkd removes the routes of other programs, except those of this protocol. */
-const guardLines = (own: OwnEnd): readonly string[] =>
+export const guardLines = (own: OwnEnd): readonly string[] =>
   guardedRanges(own).map((network) => `route replace unreachable ${network} metric ${refusalMetric} proto kernel`)
+
+/** The device's addresses, as `ownEndLines` gives them. */
+export const ownAddresses = ({ range, id, hasIpv6 }: OwnEnd): readonly string[] => [
+  addressOf(range, id),
+  linkAddressOf(range, id),
+  ...(hasIpv6 ? [addressIpv6Of(id)] : []),
+]
 
 /** Lines for `ip -batch` that give the device its addresses. Masquerading takes the first one. */
 export function ownEndLines(own: OwnEnd, mtu: number): readonly string[] {
   const { range, id, hasIpv6 } = own
   return [
-    ...guardLines(own),
     `link set ${deviceName} mtu ${mtu} up`,
     `addr replace ${addressOf(range, id)}/32 dev ${deviceName}`,
     `addr replace ${linkAddressOf(range, id)}/32 dev ${deviceName} scope link`,

@@ -57,6 +57,7 @@ export class Tunnel implements Startable {
   #trouble: string | undefined
   #hasMoved = false
   #isSampleDue = true
+  #isCheckDue = false
   #sampledMs = Number.NEGATIVE_INFINITY
   #placedMs = Number.NEGATIVE_INFINITY
   #tick: { readonly atMs: number; readonly timer: Timer } | undefined
@@ -158,9 +159,16 @@ export class Tunnel implements Startable {
     return this.#working.whenDone()
   }
 
-  /** Whether another program has removed routes into the tunnel. */
-  lacksRoutes(): boolean {
-    return this.#kernel.lacksRoutes()
+  /** Compares the device, its addresses and the routes with what was set, and repairs them. */
+  check(): void {
+    this.#isCheckDue = true
+    // A failed attempt changes devices too, and must keep its back-off.
+    if (this.#trouble === undefined) this.#working.changed()
+  }
+
+  /** As `Kernel.areRulesEdited`. */
+  get areRulesEdited(): boolean {
+    return this.#kernel.areRulesEdited
   }
 
   /** Sets rules and routes anew, which another program may have flushed. */
@@ -297,7 +305,16 @@ export class Tunnel implements Startable {
     })
   }
 
+  async #check(): Promise<void> {
+    this.#isCheckDue = false
+    const missing = this.#kernel.isSetUp ? await this.#kernel.missing(this.#mtu) : []
+    if (missing.length === 0) return
+    this.#deps.logger.warn('another program has changed the tunnel; setting it up again', { missing })
+    this.#kernel.doubt()
+  }
+
   async #work(): Promise<void> {
+    if (this.#isCheckDue) await this.#check()
     if (!this.#kernel.isSetUp || this.#notesTraffic !== this.#paths.isSparse) await this.#setUp()
     const { resets, points } = this.#dials.take()
     const isOutdated = this.#isOutdated || resets.size > 0

@@ -50,6 +50,8 @@ remove_routes() {
       xargs -r -L 1 ip $family rule del priority 90
     ip $family rule show 2> /dev/null | sed -nE 's/ \[detached\]//; s/^89:\s+(.* (lookup 7449|iif shoal\.in blackhole)).*/\1/p' |
       xargs -r -L 1 ip $family rule del priority 89
+    ip $family rule show 2> /dev/null | sed -nE 's/^(3270[01]):.* iif shoal0 .*/\1/p' |
+      xargs -r -L 1 ip $family rule del iif shoal0 priority
   done
   for range in $guarded_ranges; do ip route del unreachable "$range" metric 4096; done
   for address in $dns_addresses; do ip address flush dev lo to "$address"; done

@@ -1,17 +1,18 @@
 // Keeps the device and the rules that preserve client addresses equal to the Nodes. A single node needs neither. If the
 // kernel refuses them, the node goes without, and stand-in.ts applies.
-import { type Clock, every } from '../../base/clock.ts'
+import type { Clock } from '../../base/clock.ts'
 import { CoalescedRun } from '../../base/coalesced-run.ts'
 import type { Logger } from '../../base/logger.ts'
 import { together } from '../../client/informer.ts'
 import type { Informers } from '../../client/informers.ts'
 import { nodes } from '../../client/resource-types.ts'
 import { sameJson } from '../../objects/pods/fnv.ts'
-import { retryDelayMs, rulesCheckEveryMs } from '../limits.ts'
+import { onNetworkChange } from '../kernel/monitor.ts'
+import { retryDelayMs } from '../limits.ts'
 import { listTable, transact } from '../nft.ts'
-import { onRulesetChange } from '../tables/monitor.ts'
+import { foreignEdits, onRulesetChange } from '../tables/monitor.ts'
 import { replaceTables } from '../tables/replace.ts'
-import { hasDevice, isRouted, removeDevice, setUpDevice } from './device.ts'
+import { hasDevice, isDeviceIntact, removeDevice, setUpDevice } from './device.ts'
 import { clientNodeOf, clientRules, clientsTable, noClientRules } from './rules.ts'
 import type { PodRanges } from './stand-in.ts'
 
@@ -38,6 +39,7 @@ export class ClientAddresses {
   readonly #syncing: CoalescedRun
   #unsubscribe: (() => void) | undefined
   #inForce: string | undefined
+  #foreignEdits = 0
   #isDeviceSetUp = false
   #failures = 0
   #pausedUntilMs = 0
@@ -52,9 +54,8 @@ export class ClientAddresses {
   /** Call it once the Nodes are listed. */
   start(): void {
     const changed = (): void => this.#syncing.changed()
-    const timer = every(this.#deps.clock, rulesCheckEveryMs, changed)
     this.#unsubscribe = together(
-      () => timer.cancel(),
+      onNetworkChange(this.#deps, changed),
       onRulesetChange(this.#deps, changed),
       this.#deps.informers.of(nodes).onChange(({ kind, object, previous }) => {
         if (kind === 'deleted' || !sameJson(clientNodeOf(previous), clientNodeOf(object))) changed()
@@ -96,15 +97,17 @@ export class ClientAddresses {
     const load = (): Promise<void> => this.#load(clientRules(ranges, { ...own, hasDevice: hasDevice() }, others))
     // The rules guard the device's port, so they come first. They lead into the device only once it is there.
     await load()
-    if (this.#isDeviceSetUp && (await isRouted(own.podCidr))) return
+    if (this.#isDeviceSetUp && (await isDeviceIntact(ranges, podMtu))) return
     await setUpDevice(own.podCidr, ranges, podMtu)
     this.#isDeviceSetUp = true
     await load()
   }
 
   async #load(rules: string): Promise<void> {
-    if (rules === this.#inForce && (await listTable(clientsTable)) !== '') return
+    const edits = foreignEdits()
+    if (rules === this.#inForce && edits === this.#foreignEdits && (await listTable(clientsTable)) !== '') return
     await replaceTables(rules)
     this.#inForce = rules
+    this.#foreignEdits = edits
   }
 }

@@ -25,6 +25,10 @@ function legacyTablesOf(family: string): readonly string[] {
   }
 }
 
+/** Whether this machine has rules of the legacy iptables, whose changes the kernel does not announce. */
+export const usesLegacyIptables = (): boolean =>
+  ['ip', 'ip6'].some((family) => legacyTablesOf(family).includes('filter'))
+
 async function listIptables(program: string, ...chain: readonly string[]): Promise<Table> {
   const { stdout } = await runCommand(program, ['-w', '-S', ...chain], { timeoutMs: commandTimeoutMs })
   return readIptables(stdout)

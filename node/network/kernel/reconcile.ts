@@ -6,16 +6,15 @@ import type { Logger } from '../../base/logger.ts'
 import { interfacesNow } from '../../platform/kernel/interfaces.ts'
 import { raise } from '../conntrack.ts'
 import { ip } from '../iproute.ts'
-import { rulesCheckEveryMs } from '../limits.ts'
+import { retryDelayMs, rulesCheckEveryMs } from '../limits.ts'
+import { onNetworkChange } from './monitor.ts'
 import { enableMtuProbing } from './mtu-probing.ts'
-import { preferMainTable } from './routes.ts'
+import { keepRoutingRules, type RuledNetworks } from './routes.ts'
 import { restoreSettings } from './settings.ts'
 
 /** What differs between clusters. */
-export interface KernelNeeds {
+export interface KernelNeeds extends RuledNetworks {
   readonly dnsAddress: string
-  /** The networks of Pods and of the tunnel. */
-  readonly networks: readonly string[]
 }
 
 /** Gives this machine the address at which Pods ask for names. */
@@ -23,27 +22,38 @@ export async function addDnsAddress(address: string): Promise<void> {
   await ip('addr', 'replace', `${address}/32`, 'dev', 'lo')
 }
 
-async function reconcile({ dnsAddress, networks }: KernelNeeds, logger: Logger): Promise<void> {
+/** Starts no program. */
+function reconcileSettings(logger: Logger): void {
   const settings = restoreSettings()
   if (settings.length > 0) logger.warn('another program changed kernel settings; they are restored', { settings })
   raise()
   enableMtuProbing()
-  const loopback = interfacesNow()['lo'] ?? []
-  if (!loopback.some(({ address }) => address === dnsAddress)) await addDnsAddress(dnsAddress)
-  await preferMainTable(networks)
 }
 
-/** Reconciles now and every few seconds. Returns the function that stops it. */
-export function keepKernel(
-  { clock, logger }: { readonly clock: Clock; readonly logger: Logger },
-  needs: KernelNeeds,
-): () => void {
+async function reconcileRouting(needs: KernelNeeds): Promise<void> {
+  const loopback = interfacesNow()['lo'] ?? []
+  if (!loopback.some(({ address }) => address === needs.dnsAddress)) await addDnsAddress(needs.dnsAddress)
+  await keepRoutingRules(needs)
+}
+
+/** Reconciles now and whenever something may have changed. Returns the function that stops it. */
+export function keepKernel(deps: { readonly clock: Clock; readonly logger: Logger }, needs: KernelNeeds): () => void {
+  const { clock, logger } = deps
   const failed = (error: unknown): void => logger.error('kernel settings could not be restored', { error })
-  const reconciling = new CoalescedRun({ clock, run: () => reconcile(needs, logger), failed }, rulesCheckEveryMs)
-  const timer = every(clock, rulesCheckEveryMs, () => reconciling.changed())
-  reconciling.changed()
+  const settings = new CoalescedRun({ clock, run: async () => reconcileSettings(logger), failed }, rulesCheckEveryMs)
+  const routing = new CoalescedRun({ clock, run: () => reconcileRouting(needs), failed }, retryDelayMs)
+  const reconcile = (): void => {
+    settings.changed()
+    routing.changed()
+  }
+  // The kernel announces few of the settings.
+  const timer = every(clock, rulesCheckEveryMs, () => settings.changed())
+  const unsubscribe = onNetworkChange(deps, reconcile)
+  reconcile()
   return () => {
     timer.cancel()
-    void reconciling.stop()
+    unsubscribe()
+    void settings.stop()
+    void routing.stop()
   }
 }

@@ -1,10 +1,10 @@
-// Keeps the cluster's routes in effect: notices that they were removed, and puts them ahead of other programs' routing
-// tables. Tailscale with an exit node or a wide subnet route would otherwise take the packets for Pods into its VPN.
-// Sources: ip-rule(8); proc_net(5).
-import { kernelTable } from '../../platform/kernel/table.ts'
-import { runCommand } from '../../platform/processes.ts'
-import { ip } from '../iproute.ts'
-import { commandTimeoutMs } from '../limits.ts'
+// Shoal's routing rules. They put the cluster's routes ahead of other programs' routing tables: Tailscale with an exit
+// node or a wide subnet route would otherwise take the packets for Pods into its VPN. And they keep Pods' packets to
+// Services from the default route. Source: ip-rule(8).
+import { commandFailed } from '../errors.ts'
+import { ip, listed } from '../iproute.ts'
+import { bridgeName } from '../overlay/cni.ts'
+import { absent } from './devices.ts'
 
 /** Ahead of the rules of Tailscale (from 5210) and those that cloud images add for a second interface (from 100). */
 const rulePriority = 90
@@ -12,32 +12,60 @@ const rulePriority = 90
 /** Of the rules for the packets of external clients (../clients/device.ts), which must come before those. */
 export const clientsRulePriority = rulePriority - 1
 
-/** The priorities of the rules that every node has. */
-const builtInPriorities: ReadonlySet<number> = new Set([0, clientsRulePriority, 32_766, 32_767])
+/** Of the two rules for Services. Only the main table, which has the default route, must come after them. */
+const servicePriorities = { known: 32_700, dropped: 32_701 } as const
 
-/** How many IPv4 routes of this metric lead to the device. Starts no program, so it can be called often. */
-export function countRoutes(device: string, metric = 0): number {
-  const metricColumn = 6
-  const rows = kernelTable('/proc/net/route')?.split('\n')
-  // A table that is too long to read counts as complete.
-  if (rows === undefined) return Number.POSITIVE_INFINITY
-  return rows.filter((row) => row.startsWith(`${device}\t`) && Number(row.split('\t')[metricColumn]) === metric).length
+/** The priorities of the rules that every node has. */
+const builtInPriorities: ReadonlySet<number> = new Set([
+  0,
+  clientsRulePriority,
+  ...Object.values(servicePriorities),
+  32_766,
+  32_767,
+])
+
+/** Without the default route, such a rule has no effect once the other routes are gone. */
+const lookUpMain = 'lookup main suppress_prefixlength 0'
+
+/** The networks that rules are wanted for, of both families. */
+export interface RuledNetworks {
+  /** Those of Pods and of the tunnel. */
+  readonly networks: readonly string[]
+  readonly serviceNetworks?: readonly string[]
 }
 
-/** Has the main table decide about these networks. Changes nothing on a machine without policy routing. */
-export async function preferMainTable(networks: readonly string[]): Promise<void> {
-  for (const [family, ofFamily] of Map.groupBy(networks, (network) => (network.includes(':') ? '-6' : '-4'))) {
-    const { status, stdout } = await runCommand('ip', ['-json', family, 'rule'], { timeoutMs: commandTimeoutMs })
-    // A kernel can be built without policy routing.
-    if (status !== 0) continue
-    const rules: readonly { priority: number; dst?: string; dstlen?: number }[] = JSON.parse(stdout)
-    if (rules.every(({ priority }) => builtInPriorities.has(priority))) continue
-    const own = rules.filter(({ priority }) => priority === rulePriority).map(({ dst, dstlen }) => `${dst}/${dstlen}`)
-    for (const network of new Set(ofFamily).difference(new Set(own))) {
-      // Without the default route, the rule has no effect once Shoal's routes are gone.
-      const lookup = ['lookup', 'main', 'suppress_prefixlength', '0']
+interface PrintedRule {
+  readonly priority: number
+  readonly dst?: string
+  readonly dstlen?: number
+}
+
+/** Undefined if the kernel was built without policy routing. */
+async function rulesOf(family: string): Promise<readonly PrintedRule[] | undefined> {
+  try {
+    return await listed<PrintedRule>('ip', family, 'rule', 'show')
+  } catch (error) {
+    if (commandFailed.is(error) && error.message.includes('not supported')) return undefined
+    throw error
+  }
+}
+
+/** Adds the rules that are missing. */
+export async function keepRoutingRules({ networks, serviceNetworks = [] }: RuledNetworks): Promise<void> {
+  const familyOf = (network: string): string => (network.includes(':') ? '-6' : '-4')
+  for (const family of new Set([...networks, ...serviceNetworks].map(familyOf))) {
+    const rules = await rulesOf(family)
+    if (rules === undefined) continue
+    const keep = async (priority: number, wanted: readonly string[], rest: string): Promise<void> => {
+      const present = rules.filter((rule) => rule.priority === priority).map(({ dst, dstlen }) => `${dst}/${dstlen}`)
+      const ofFamily = [...new Set(wanted)].filter((network) => familyOf(network) === family)
       // systemd-networkd removes the rules of other programs, except those of this protocol.
-      await ip(family, 'rule', 'add', 'priority', String(rulePriority), 'to', network, ...lookup, 'protocol', 'kernel')
+      for (const network of absent(ofFamily, present))
+        await ip(...`${family} rule add priority ${priority} to ${network} ${rest} protocol kernel`.split(' '))
     }
+    if (rules.some(({ priority }) => !builtInPriorities.has(priority))) await keep(rulePriority, networks, lookUpMain)
+    // While the proxy's table is missing, open connections to Services are not translated, and would leave in clear.
+    await keep(servicePriorities.known, serviceNetworks, `iif ${bridgeName} ${lookUpMain}`)
+    await keep(servicePriorities.dropped, serviceNetworks, `iif ${bridgeName} blackhole`)
   }
 }

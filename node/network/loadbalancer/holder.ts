@@ -13,6 +13,7 @@ import { type Family, familyOf } from '../../objects/services/ip-families.ts'
 import { type InterfaceAddress, interfacesNow } from '../../platform/kernel/interfaces.ts'
 import { runCommand } from '../../platform/processes.ts'
 import { ip } from '../iproute.ts'
+import { onNetworkChange } from '../kernel/monitor.ts'
 import { announceEveryMs, retryDelayMs } from '../limits.ts'
 import { balancerAddresses } from '../metrics.ts'
 import { announce } from './announcing.ts'
@@ -87,7 +88,12 @@ export class AddressHolder {
       this.#reminders.changed()
       this.#syncing.changed()
     }
+    const announceNow = (): void => {
+      this.#announce = true
+      this.#syncing.changed()
+    }
     this.#endings.push(
+      onNetworkChange(this.#deps, () => this.#isAllThere() || announceNow()),
       pools.onChange(changed),
       this.#wanted.follow(changed),
       membership.onChange(() => {
@@ -97,9 +103,7 @@ export class AddressHolder {
     )
     this.#syncing.changed()
     this.#timer = every(this.#deps.clock, announceEveryMs, () => {
-      if (!this.#reminders.isDue() && this.#isAllThere()) return
-      this.#announce = true
-      this.#syncing.changed()
+      if (this.#reminders.isDue()) announceNow()
     })
   }
 

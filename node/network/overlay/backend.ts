@@ -32,8 +32,8 @@ export interface OverlayBackend {
   readonly carrier: string
   /** The networks beside those of Pods that it has routes to. */
   readonly networks?: readonly string[]
-  /** False when what `setUp` made is gone. It is asked every few seconds. */
-  isIntact(): boolean
+  /** What is gone of what `setUp` and `connect` made, for the log. */
+  missing(): Promise<readonly string[]>
   /**
    * Makes what this machine's packets leave and arrive by, or keeps it if it is right. Resolves to the largest packet
    * that Pods may send.

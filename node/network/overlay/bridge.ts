@@ -2,10 +2,12 @@
 // before the first Pod comes. Its name is Shoal's own: `cni0` belongs to whoever made it, and another Kubernetes on the
 // machine has one. Shoal's was called that once; one with Pods on it takes the new name and keeps them.
 import { required } from '../../../protocol/base/assert.ts'
+import { addressRange, addressText } from '../../objects/address-ranges.ts'
 import { serviceNetworkIpv6 } from '../../objects/services/service-ranges.ts'
 import { runCommand } from '../../platform/processes.ts'
-import { ip } from '../iproute.ts'
-import { countRoutes } from '../kernel/routes.ts'
+import { ip, listed } from '../iproute.ts'
+import { missingOf, unrouted } from '../kernel/devices.ts'
+import { attachPorts, detachedPorts } from './bridge-ports.ts'
 import { bridgeName } from './cni.ts'
 import { gatewayOf, hardwareAddress } from './ranges.ts'
 
@@ -38,17 +40,36 @@ export async function makeBridge(podCidr: string, mtu: number, earlier: EarlierB
   if (addresses === undefined || !hasGateway(addresses, podCidr))
     await ip('addr', 'add', `${gatewayOf(podCidr)}/${podCidr.split('/')[1] ?? ''}`, 'brd', '+', 'dev', bridgeName)
   await ip('link', 'set', bridgeName, 'up')
-  if (countRoutes(bridgeName) === 0)
+  if ((await unrouted([podCidr], 'dev', bridgeName)).length > 0)
     await ip('route', 'prepend', podCidr, 'dev', bridgeName, 'proto', 'kernel', 'src', gatewayOf(podCidr))
+  await attachPorts()
 }
 
+const gatewayIpv6Of = (range: string): string => addressText(required(addressRange(range), 'a Pod range').first + 1n)
+
+const hasRouteToIpv6Services = async (): Promise<boolean> =>
+  (await listed('ip', '-6', 'route', 'show', 'match', serviceNetworkIpv6, 'type', 'unicast')).length > 0
+
 /**
- * Lets a machine without an IPv6 default route connect to IPv6 Services: the kernel needs some route to an address
- * before the proxy's rules see the packet.
+ * Gives the bridge its address in the Pods' IPv6 range, which it loses whenever it is down. Also lets a machine without
+ * an IPv6 default route connect to IPv6 Services: the kernel needs some route before the proxy's rules see the packet.
  */
-export async function routeIpv6Services(): Promise<void> {
-  const routes = await ip('-6', 'route', 'show', 'match', serviceNetworkIpv6, 'type', 'unicast')
-  if (routes.trim() === '') await ip('-6', 'route', 'replace', serviceNetworkIpv6, 'dev', bridgeName)
+export async function addIpv6(range: string): Promise<void> {
+  await ip('addr', 'replace', `${gatewayIpv6Of(range)}/${range.split('/')[1] ?? ''}`, 'dev', bridgeName, 'nodad')
+  if ((await unrouted([range], 'dev', bridgeName)).length > 0)
+    await ip('route', 'append', range, 'dev', bridgeName, 'proto', 'kernel', 'metric', '256')
+  if (!(await hasRouteToIpv6Services())) await ip('-6', 'route', 'replace', serviceNetworkIpv6, 'dev', bridgeName)
+}
+
+/** What is gone of what `makeBridge` and `addIpv6` made, for the log. */
+export async function missingOfBridge(podCidr: string, rangeIpv6: string | undefined): Promise<readonly string[]> {
+  const second = rangeIpv6 === undefined ? [] : [rangeIpv6]
+  const addresses = [gatewayOf(podCidr), ...second.map(gatewayIpv6Of)]
+  return [
+    ...(await missingOf({ name: bridgeName, addresses, routes: [podCidr, ...second] })),
+    ...(rangeIpv6 === undefined || (await hasRouteToIpv6Services()) ? [] : [`route ${serviceNetworkIpv6}`]),
+    ...(await detachedPorts()),
+  ]
 }
 
 /**

@@ -10,7 +10,7 @@ import { parseIfIntact } from '../../platform/files/damaged.ts'
 import { networkName } from './cni.ts'
 
 /** libcni's cache. Runtimes have no setting for it. */
-const cachedResults = '/var/lib/cni/results'
+export const cachedResults = '/var/lib/cni/results'
 
 /** The runtime adds the loopback network to every sandbox. */
 const isResult = (name: string): boolean => name.startsWith(`${networkName}-`) || name.startsWith('cni-loopback-')

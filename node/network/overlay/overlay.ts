@@ -1,16 +1,16 @@
 // The Pod network of one machine: follows the Nodes of the cluster, has the back end lead packets to the machines of the others, and
 // tells CNI which addresses Pods get, once this machine's Node has its Pod CIDR.
-import { type Clock, every } from '../../base/clock.ts'
+import type { Clock } from '../../base/clock.ts'
 import { CoalescedRun } from '../../base/coalesced-run.ts'
 import type { Logger } from '../../base/logger.ts'
 import type { Informer } from '../../client/informer.ts'
 import type { Node } from '../../objects/generated/core-v1.ts'
 import { internalAddress } from '../../objects/node-address.ts'
 import type { Family } from '../../objects/services/ip-families.ts'
-import { countRoutes } from '../kernel/routes.ts'
+import { onNetworkChange } from '../kernel/monitor.ts'
 import { retryDelayMs, rulesCheckEveryMs } from '../limits.ts'
 import type { OutsideInterface, OverlayBackend, OverlayNode } from './backend.ts'
-import { makeBridge, routeIpv6Services } from './bridge.ts'
+import { addIpv6, makeBridge, missingOfBridge } from './bridge.ts'
 import { bridgeName, type CniDirectories, configureCni, preferAddress, toldBefore } from './cni.ts'
 import { forward } from './forwarding.ts'
 import { interfaceWith, outsideInterface } from './outside.ts'
@@ -44,6 +44,11 @@ export class Overlay {
   readonly #deps: OverlayDeps
   readonly #options: OverlayOptions
   readonly #syncing: CoalescedRun
+  readonly #checking: CoalescedRun
+  /** Counts the runs of `#syncing`. */
+  #syncs = 0
+  /** The Pods' IPv6 range, if the bridge has taken it. */
+  #rangeIpv6: string | undefined
   readonly #endings: (() => void)[] = []
   #podCidr: string | undefined
   #outside: OutsideInterface | undefined
@@ -62,31 +67,39 @@ export class Overlay {
       run: () => this.#sync(),
       failed: (error) => deps.logger.error('the overlay could not be set up', { error }),
     }, retryDelayMs)
+    const failed = (error: unknown): void => deps.logger.error('the overlay could not be checked', { error })
+    this.#checking = new CoalescedRun({ clock: deps.clock, run: () => this.#check(), failed }, rulesCheckEveryMs)
   }
 
   /** Follows the Nodes. `families`: what this machine has. */
   start(families: readonly Family[]): void {
     this.#families = families
-    const checking = every(this.#deps.clock, rulesCheckEveryMs, () => this.#check())
+    const endChecking = onNetworkChange(this.#deps, () => this.#checking.changed())
     const endFollowing = this.#deps.nodes.onChange(({ kind, object, previous }) => {
       if (kind === 'deleted' || previous === undefined || !isSameWay(previous, object)) this.#syncing.changed()
     })
-    this.#endings.push(() => checking.cancel(), endFollowing)
+    this.#endings.push(endChecking, endFollowing)
     this.#syncing.changed()
   }
 
   async stop(): Promise<void> {
     for (const end of this.#endings.splice(0)) end()
     await this.#syncing.stop()
+    await this.#checking.stop()
   }
 
   /** Interfaces come and go while the daemon runs. Without one that has this machine's address there is nothing to be done. */
-  #check(): void {
+  async #check(): Promise<void> {
+    await this.#syncing.whenIdle()
     const name = interfaceWith(this.#options.outsideAddress?.() ?? this.#options.address)
-    if (this.#podCidr === undefined || name === undefined) return
-    // A bridge that is removed, down or without its address has no route.
-    if (name === this.#outside?.name && this.#deps.backend.isIntact() && countRoutes(bridgeName) > 0) return
-    this.#deps.logger.warn('the way to the Pods of other machines is gone; making it again', { outside: name })
+    // A repair that has failed is tried again with its own back-off.
+    if (this.#podCidr === undefined || name === undefined || this.#isBroken) return
+    const syncs = this.#syncs
+    const missing = [...await this.#deps.backend.missing(), ...await missingOfBridge(this.#podCidr, this.#rangeIpv6)]
+    // What is wanted has changed meanwhile.
+    if (syncs !== this.#syncs) return this.#checking.changed()
+    if (name === this.#outside?.name && missing.length === 0) return
+    this.#deps.logger.warn('the way to the Pods of other machines is gone; making it again', { outside: name, missing })
     this.#isBroken = true
     this.#syncing.changed()
   }
@@ -107,6 +120,7 @@ export class Overlay {
   }
 
   async #sync(): Promise<void> {
+    this.#syncs++
     const nodes = this.#deps.nodes.cache.list().map(overlayNode)
     const own = nodes.find((node) => node.name === this.#options.nodeName)?.podCidr
     if (own === undefined || own === '') return
@@ -125,11 +139,14 @@ export class Overlay {
     const outside = await outsideInterface(this.#options.outsideAddress?.() ?? address)
     const { mtu } = await this.#deps.backend.setUp({ name: nodeName, address, podCidr, outside, families })
     await makeBridge(podCidr, mtu, toldBefore(cniDirectory))
-    if (families.includes('IPv6')) {
-      // Pods do not need this route, so they start without it.
-      await routeIpv6Services().catch((error: unknown) => {
-        this.#deps.logger.warn('this machine has no route to IPv6 Services', { error })
-      })
+    const [, rangeIpv6] = podRanges(podCidr, families)
+    this.#rangeIpv6 = undefined
+    try {
+      if (rangeIpv6 !== undefined) await addIpv6(rangeIpv6)
+      this.#rangeIpv6 = rangeIpv6
+    } catch (error) {
+      // Pods start without it.
+      this.#deps.logger.warn('this machine has no route to IPv6 Services', { error })
     }
     forward(families, [bridgeName, outside.name])
     configureCni(this.#options, podRanges(podCidr, families), mtu)

@@ -2,7 +2,7 @@
 // majority, and while the daemon is away. A new Pod's containers wait until its addresses are in the rules; where the kernel refuses
 // these, Pods that no policy selects go on, and the others wait and are told why. If it refuses those of one policy, the others hold all
 // the same: the Pods of that one are isolated, and hear of it. Of other machines' Pods it follows those that the policies of its own name.
-import { type Clock, every, type Timer } from '../../base/clock.ts'
+import type { Clock, Timer } from '../../base/clock.ts'
 import { CoalescedRun } from '../../base/coalesced-run.ts'
 import { messageOf } from '../../base/errors.ts'
 import { ExceptionRetries } from '../../base/exceptions.ts'
@@ -17,12 +17,12 @@ import type { Namespace, Pod } from '../../objects/generated/core-v1.ts'
 import type { NetworkPolicy } from '../../objects/generated/networking-v1.ts'
 import { hasIsolatedLabel } from '../../objects/services/isolated.ts'
 import { type Family, familyOf, podNetworkIpv6 } from '../../objects/services/ip-families.ts'
-import { runCommand } from '../../platform/processes.ts'
-import { commandTimeoutMs, promptPolicyPods, retryDelayMs, rulesCheckEveryMs, selectionListedMs } from '../limits.ts'
-import { objection } from '../nft.ts'
+import { promptPolicyPods, retryDelayMs, selectionListedMs } from '../limits.ts'
+import { objection, readRules } from '../nft.ts'
 import { bridgeMac } from '../overlay/bridge.ts'
 import { showBridged } from '../overlay/bridged.ts'
 import { Selection } from '../selection.ts'
+import { foreignEdits } from '../tables/monitor.ts'
 import { replaceTables } from '../tables/replace.ts'
 import { effectivePolicies } from './isolated-namespaces.ts'
 import { concernsPolicies, type Isolation, isolations, isSelected, withoutAllowances } from './model.ts'
@@ -64,6 +64,8 @@ export class PolicyEnforcer {
   readonly #early = new Map<string, readonly string[]>()
   /** What is in force; undefined until this life of the daemon has looked. */
   #rules: string | undefined
+  /** As counted before the tables were last loaded without regard to `#rules`. */
+  #foreignEdits = 0
   /** Bridged packets are shown to the router's rules. */
   #shown = false
   #begun = false
@@ -97,9 +99,7 @@ export class PolicyEnforcer {
     await this.#deps.informers.whenSynced()
     this.#begun = true
     const changed = (): void => this.#loading.changed()
-    const checking = every(this.#deps.clock, rulesCheckEveryMs, () => void this.check())
     this.#endings.push(
-      () => checking.cancel(),
       this.#policies.onChange(changed),
       this.#namespaces.onChange(changed),
       this.#ownPods.onChange((change) => this.#ownChanged(change)),
@@ -208,6 +208,8 @@ export class PolicyEnforcer {
     const isolated = this.#retries.attempt('rules', () => this.#isolations(new Set(allowing)), again)
     const mac = isolated.length === 0 ? '' : await bridgeMac()
     const rules = this.#rulesOf(isolated, mac)
+    if (this.#foreignEdits !== foreignEdits()) this.#rules = undefined
+    this.#foreignEdits = foreignEdits()
     if (rules !== this.#rules) {
       try {
         await replaceTables(rules, this.#rules)
@@ -249,14 +251,24 @@ export class PolicyEnforcer {
     }
   }
 
-  /** Loads the tables again if they are gone, as after `flush ruleset`. */
+  /**
+   * Loads the tables again if they are gone, as after `flush ruleset`, or another program has changed them. Resolves
+   * when they are in force or were refused.
+   */
   async check(): Promise<void> {
     if (this.#rules === undefined) await this.#loading.whenIdle()
-    const tables = ['ip', 'ip6', 'bridge'].map((family) => `table ${family} ${policyTable}`).filter((table) => this.#rules?.includes(`${table} {`))
-    if (tables.length === 0) return
-    const { status, stdout } = await runCommand('nft', ['list', 'tables'], { timeoutMs: commandTimeoutMs })
-    if (status !== 0 || tables.every((table) => stdout.includes(`${table}\n`))) return
+    if (!this.#begun || (this.#foreignEdits === foreignEdits() && await this.#hasTables())) return
     this.#rules = undefined
     this.#loading.changed()
+    await Promise.allSettled([this.#loading.whenDone()])
+  }
+
+  /** True also if nft does not say. */
+  async #hasTables(): Promise<boolean> {
+    const tables = ['ip', 'ip6', 'bridge'].map((family) => `table ${family} ${policyTable}`)
+    const wanted = tables.filter((table) => this.#rules?.includes(`${table} {`))
+    if (wanted.length === 0) return true
+    const { status, stdout } = await readRules('list', 'tables')
+    return status !== 0 || wanted.every((table) => stdout.includes(`${table}\n`))
   }
 }

@@ -10,6 +10,8 @@ import { Firewall, listChains, type Obstacle } from '../firewall/firewall.ts'
 import type { OpeningContext } from '../firewall/plan.ts'
 import { nftRefused, nftWork, transact } from '../nft.ts'
 import { routeBridged } from '../overlay/bridged.ts'
+import { foreignEdits } from '../tables/monitor.ts'
+import { ownTransactions } from '../tables/own-transactions.ts'
 import { replaceTables } from '../tables/replace.ts'
 import { Frontends, type RulesChange } from './frontends.ts'
 import type { Rule } from './model.ts'
@@ -25,11 +27,20 @@ interface InForce {
   readonly own: readonly string[]
 }
 
+/** What happens around each load of whole tables. */
+interface WholeLoad {
+  /** The tables open ports, so whatever protects the Pods behind them comes first. */
+  readonly before?: () => Promise<void>
+  readonly after?: () => void
+}
+
 export class NftDriver {
   readonly #contexts: readonly RulesContext[]
   readonly #logger: Logger
   readonly #firewall: Firewall
-  readonly #onWholeLoad: (() => void) | undefined
+  readonly #wholeLoad: WholeLoad
+  /** As counted before the latest load of whole tables. */
+  #foreignEdits = 0
   #inForce: InForce | undefined
   /** Somebody removed what was in force. */
   #isGone = false
@@ -44,8 +55,8 @@ export class NftDriver {
   #listens = true
 
   /** `contexts`: one for each family of addresses that this machine has. */
-  constructor(contexts: readonly (RulesContext & OpeningContext)[], logger: Logger, onWholeLoad?: () => void) {
-    this.#onWholeLoad = onWholeLoad
+  constructor(contexts: readonly (RulesContext & OpeningContext)[], logger: Logger, wholeLoad: WholeLoad = {}) {
+    this.#wholeLoad = wholeLoad
     this.#contexts = contexts
     this.#logger = logger
     this.#firewall = new Firewall(contexts, logger)
@@ -88,12 +99,14 @@ export class NftDriver {
 
   async #loadAll(rules: Iterable<Rule>, fenced: readonly string[], own: readonly string[]): Promise<void> {
     this.#inForce = undefined
+    this.#foreignEdits = foreignEdits()
     const seesBridged = await this.#routeBridged()
     const whole = [...rules]
     const tables = this.#contexts.map((context) => ({ context: { ...context, seesBridged }, all: elementsOf(whole, fenced, context.family, own) }))
+    await this.#wholeLoad.before?.()
     await replaceTables(tables.map(({ context, all }) => wholeTable(context, all)).join('\n'))
     this.#inForce = { frontends: new Frontends(whole), fenced, own }
-    this.#onWholeLoad?.()
+    this.#wholeLoad.after?.()
     for (const { context, all } of tables) {
       this.#chains[context.family].clear()
       this.#remember(context.family, all)
@@ -122,9 +135,9 @@ export class NftDriver {
     const hasBridgeTable = tables.has(`table bridge ${tableName} {`)
     const hasAll = (hasBridgeTable || !this.#hadBridgeTable) && this.#contexts.every(({ family }) => tables.has(`table ${tableOf(family)} {`))
     this.#hadBridgeTable ||= hasBridgeTable
-    this.#isGone = status === 0 && !hasAll
+    this.#isGone = (status === 0 && !hasAll) || this.#foreignEdits !== foreignEdits()
     const opening = this.#firewall.open(stdout)
-    if (this.#isGone) this.#logger.warn('somebody removed the rules; loading all of them')
+    if (this.#isGone) this.#logger.warn('somebody removed or changed the rules; loading all of them')
     else await opening
     return !this.#isGone
   }
@@ -140,6 +153,10 @@ export class NftDriver {
       await this.#listen()
       return
     }
+    await ownTransactions.count(script, () => this.#tell(session, script))
+  }
+
+  async #tell(session: Dialogue, script: string): Promise<void> {
     // Commands on one line are one transaction, as those of one file are.
     const line = script.replaceAll('\n', '; ')
     const reply = await nftWork.session.track(session.ask(`${line}\n${question}\n`, commandTimeoutMs))

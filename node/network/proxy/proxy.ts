@@ -110,7 +110,6 @@ export class Proxy {
     }
     const { peerPorts } = this.#deps
     const checking = every(this.#deps.clock, rulesCheckEveryMs, () => {
-      this.check()
       peerPorts?.forgetListeners()
       if (peerPorts?.isAsked === true) portsChanged()
     })

@@ -1,109 +1,60 @@
-// Tells when another program has changed the ruleset of nftables, by the kernel's notifications. socat reads them,
-// since Node has no netlink sockets and `nft monitor` keeps a copy of every set in memory.
-// Sources: netlink(7); linux/netfilter/nf_tables.h.
-import { BackOff } from '../../base/back-off.ts'
-import type { Clock, Timer } from '../../base/clock.ts'
-import type { Logger } from '../../base/logger.ts'
-import { runCommand } from '../../platform/processes.ts'
+// Tells when another program has changed the ruleset of nftables, and whether it has touched Shoal's own tables.
+// Source: linux/netfilter/nf_tables.h.
+import { usesLegacyIptables } from '../firewall/reading.ts'
+import { type NotificationDeps, type Subject, subscribe } from '../kernel/notifications.ts'
+import { ownTransactions } from './own-transactions.ts'
 
-/** AF_NETLINK, SOCK_RAW and NETLINK_NETFILTER, bound to the group NFNLGRP_NFTABLES. */
-const socket = 'SOCKET-RECV:16:3:12:x00000000000040000000'
-const reader = ['--pdeathsig', 'KILL', 'socat', '-u', '-b', '65536', socket, 'STDOUT']
-
-const headerBytes = 16
-const typeOffset = 4
-/** The first attribute of a message about a table, a chain or a rule is the table's name. */
-const tableNameOffset = 24
+const netfilterProtocol = 12
+const nftablesGroup = 7
+/** The upper byte of a type names the subsystem. */
+const typeBits = 0xff
 const tableDeleted = 2
 /** Higher types are about sets and other objects. */
 const ruleDeleted = 8
+/** Ends the messages of each transaction. */
+const newGeneration = 15
+/** The first attribute of every other message is the table's name. */
+const tableNameOffset = 24
+const tableNameMaxBytes = 32
 
-/** Listeners are called at most this often. */
-const pauseMs = 200
-const restartLimits = { firstMs: 100, maxMs: 600_000 }
+let foreignEditCount = 0
+/** What the transaction that is being reported has touched so far. */
+let touched = { ownTables: false, needsCheck: false }
 
-interface MonitorDeps {
-  readonly clock: Clock
-  readonly logger: Logger
+function isRelevant(fullType: number, message: Buffer): boolean {
+  const type = fullType & typeBits
+  if (type !== newGeneration) {
+    const [table = ''] = message.toString('latin1', tableNameOffset, tableNameOffset + tableNameMaxBytes).split('\0')
+    const isOwn = /^shoal(?:_\w+)?$/.test(table)
+    touched.ownTables ||= isOwn
+    touched.needsCheck ||= isOwn ? type === tableDeleted : type <= ruleDeleted
+    return false
+  }
+  const { ownTables, needsCheck } = touched
+  touched = { ownTables: false, needsCheck: false }
+  const isForeignEdit = ownTables && !ownTransactions.takeOne()
+  if (isForeignEdit) foreignEditCount++
+  return isForeignEdit || needsCheck
 }
 
-function isRelevant(message: Buffer): boolean {
-  const type = message.readUInt8(typeOffset)
-  if (type > ruleDeleted) return false
-  return type === tableDeleted || !message.toString('latin1', tableNameOffset).startsWith('shoal')
+/** A large transaction of Shoal's overflows the socket too. Loading the tables again for that would never end. */
+function missed(): void {
+  touched = { ownTables: false, needsCheck: false }
+  if (!ownTransactions.takeAll()) foreignEditCount++
 }
 
-class Monitor {
-  readonly listeners = new Set<() => void>()
-  readonly #deps: MonitorDeps
-  readonly #backOff: BackOff
-  readonly #stopping = new AbortController()
-  #unread = Buffer.alloc(0)
-  #callsDue = 0
-  #pause: Timer | undefined
-  #restart: Timer | undefined
-
-  constructor(deps: MonitorDeps) {
-    this.#deps = deps
-    this.#backOff = new BackOff(deps.clock, restartLimits)
-    void this.#read()
-  }
-
-  stop(): void {
-    this.#stopping.abort()
-    this.#pause?.cancel()
-    this.#restart?.cancel()
-  }
-
-  async #read(): Promise<void> {
-    const { signal } = this.#stopping
-    this.#unread = Buffer.alloc(0)
-    const { stderr } = await runCommand('setpriv', reader, { signal, onOutput: (chunk) => this.#receive(chunk) })
-    if (signal.aborted) return
-    // A large transaction overflows the socket, which ends socat.
-    if (stderr.includes('No buffer space')) this.#backOff.reset()
-    else this.#deps.logger.warn('cannot watch the firewall for changes', { reason: stderr.trim() })
-    this.#restart = this.#deps.clock.after(this.#backOff.nextMs(), () => {
-      void this.#read()
-      this.#changed()
-    })
-  }
-
-  #receive(chunk: Buffer): void {
-    this.#unread = Buffer.concat([this.#unread, chunk])
-    while (this.#unread.length >= headerBytes) {
-      const length = Math.max(headerBytes, this.#unread.readUInt32LE())
-      if (length > this.#unread.length) return
-      if (isRelevant(this.#unread.subarray(0, length))) this.#changed()
-      this.#unread = this.#unread.subarray(length)
-    }
-  }
-
-  /** The second call is for a listener that was still busy with an earlier change. */
-  #changed(): void {
-    this.#callsDue = 2
-    if (this.#pause === undefined) this.#call()
-  }
-
-  #call(): void {
-    this.#pause = undefined
-    if (this.#callsDue === 0) return
-    this.#callsDue--
-    this.#pause = this.#deps.clock.after(pauseMs, () => this.#call())
-    for (const listener of this.listeners) listener()
-  }
+const subject: Subject = {
+  name: 'nftables',
+  protocol: netfilterProtocol,
+  groups: [nftablesGroup],
+  isRelevant,
+  missed,
+  needsPolling: usesLegacyIptables,
 }
 
-/** The tunnel and the Pod network share one reader. */
-let shared: Monitor | undefined
+/** Grows when another program may have changed a table of Shoal's. A table that was loaded before must be loaded again. */
+export const foreignEdits = (): number => foreignEditCount
 
-/** Calls `changed` when a table is deleted or another program's rules change. Returns a function that unsubscribes. */
-export function onRulesetChange(deps: MonitorDeps, changed: () => void): () => void {
-  const monitor = (shared ??= new Monitor(deps))
-  monitor.listeners.add(changed)
-  return () => {
-    if (!monitor.listeners.delete(changed) || monitor.listeners.size > 0) return
-    monitor.stop()
-    shared = undefined
-  }
-}
+/** Calls `check` when another program changes rules, and slowly besides. Returns a function that unsubscribes. */
+export const onRulesetChange = (deps: NotificationDeps, check: () => void): (() => void) =>
+  subscribe(deps, subject, check)

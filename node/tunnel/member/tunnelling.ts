@@ -17,6 +17,7 @@ import type { Logger } from '../../base/logger.ts'
 import { isTunnelKey, tunnelKeyOf } from '../../identity/tunnel-key.ts'
 import { noRoute } from '../../network/errors.ts'
 import { Firewall, listChains, type Obstacle } from '../../network/firewall/firewall.ts'
+import { onNetworkChange } from '../../network/kernel/monitor.ts'
 import { rulesCheckEveryMs } from '../../network/limits.ts'
 import { forward } from '../../network/overlay/forwarding.ts'
 import { outsideInterface } from '../../network/overlay/outside.ts'
@@ -145,7 +146,8 @@ export class Tunnelling implements Startable {
     await this.#tunnel.start()
     this.#noteMissed()
     this.#timers = [
-      every(clock, rulesCheckEveryMs, () => void this.#check()),
+      every(clock, rulesCheckEveryMs, () => this.#check()),
+      { cancel: onNetworkChange(this.#deps, () => this.#tunnel.check()) },
       { cancel: onRulesetChange(this.#deps, () => void this.#checkRules()) },
       every(clock, nameCheckMs, () => void this.outside.resolve()),
     ]
@@ -237,19 +239,18 @@ export class Tunnelling implements Startable {
     }
   }
 
-  async #check(): Promise<void> {
+  #check(): void {
     if (this.#maySpare !== maySpare(this.#deps.file())) this.#tellMembers()
     this.#noteMissed()
     const { paths, nat } = this.#tunnel.view()
     if (this.#detours !== '[]' && this.#deps.hasQuorum()) this.#tunnel.accepted()
     this.#mapping.tick(this.outside.address, nat !== 'none' && paths.some(({ kind }) => kind === 'relay'))
-    await this.#checkRules()
   }
 
   async #checkRules(): Promise<void> {
     const { status, stdout } = await listChains()
     if (status !== 0) return
-    if (!hasTunnelRules(stdout) || this.#tunnel.lacksRoutes()) this.#tunnel.repair()
+    if (!hasTunnelRules(stdout) || this.#tunnel.areRulesEdited) this.#tunnel.repair()
     await this.#firewall.open(stdout)
   }
 

@@ -48,7 +48,7 @@ interface Way {
 }
 
 /** A route for each family. */
-function waysTo({ podCidr, gateway }: OverlayPeer, isDual: boolean): readonly Way[] {
+export function waysTo({ podCidr, gateway }: OverlayPeer, isDual: boolean): readonly Way[] {
   const [second, device] = isDual ? [podRangeIpv6(podCidr), deviceAddressIpv6(podCidr)] : []
   return [{ podCidr, gateway }, ...(second === undefined || device === undefined ? [] : [{ podCidr: second, gateway: device }])]
 }

@@ -44,6 +44,8 @@ ip route add unreachable ${context.clusterCidr} metric ${refusalMetric}
 ip link add shoal.in type vxlan id 1 dstport 7449
 ip rule add priority 89 to ${context.clusterCidr} fwmark 0x53000000 lookup 7449 protocol kernel
 ip rule add priority 89 fwmark 0/0xff000000 iif shoal.in blackhole protocol kernel
+ip rule add priority 32700 to 10.96.0.0/12 iif ${bridgeName} lookup main suppress_prefixlength 0 protocol kernel
+ip rule add priority 32701 to 10.96.0.0/12 iif ${bridgeName} blackhole protocol kernel
 ip rule add priority 90 to ${context.clusterCidr} lookup main suppress_prefixlength 0`
 
 describe('cli / uninstalling / remove-network', () => {

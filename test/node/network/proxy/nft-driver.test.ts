@@ -64,7 +64,7 @@ describe('network / proxy / nft driver', () => {
       answers.push(await driver.isIntact())
       await apply('10.244.1.2')
       answers.push(backends(), await driver.isIntact())
-    `), { answers: [true, false, ['10.244.1.2'], true], warnings: ['somebody removed the rules; loading all of them'] })
+    `), { answers: [true, false, ['10.244.1.2'], true], warnings: ['somebody removed or changed the rules; loading all of them'] })
   })
 
   it('lets packets of Pods through where another program drops what is forwarded, once', () => {

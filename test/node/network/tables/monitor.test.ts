@@ -3,7 +3,8 @@ import { deepEqual } from 'node:assert/strict'
 import { onOwnMachine, sources } from '../../../support/network/own-machine.ts'
 
 const script = `
-import { onRulesetChange } from '${sources}/network/tables/monitor.ts'
+import { transact } from '${sources}/network/nft.ts'
+import { foreignEdits, onRulesetChange } from '${sources}/network/tables/monitor.ts'
 const readers = () => sh("awk '$2 == 12 && $4 == 40 { print $3 }' /proc/net/netlink")
 let calls = 0
 const ends = [() => calls++, () => {}].map((listener) => onRulesetChange({ clock: fastClock, logger }, listener))
@@ -14,15 +15,32 @@ const isTold = async (command) => {
   await until(() => calls >= 2)
   return true
 }
-await until(() => readers() !== '')
-sh('nft "add table ip shoal; add chain ip shoal own; add rule ip shoal own counter; flush table ip shoal"')
-await new Promise((resolve) => setTimeout(resolve, 200))
+const editsBy = async (change) => {
+  const before = foreignEdits()
+  await change()
+  // Notifications keep their order, so those of the change have been read by then.
+  await isTold('nft "add table ip other; delete table ip other"')
+  return foreignEdits() - before
+}
+const isQuiet = async () => {
+  calls = 0
+  await new Promise((resolve) => setTimeout(resolve, 300))
+  return calls === 0
+}
+await isTold('nft "add table ip other"')
+while (!(await isQuiet()));
+await transact('add table ip shoal; add chain ip shoal own; add set ip shoal some { type mark; elements = { 1 }; }')
 const found = {
   readers: readers().split('\\n').length,
-  own: calls > 0,
+  own: !(await isQuiet()),
+  edits: [
+    await editsBy(() => transact('add rule ip shoal own counter')),
+    await editsBy(() => transact('add rule ip shoal missing counter').catch(() => {})),
+    await editsBy(() => sh('nft flush set ip shoal some')),
+  ],
   flush: await isTold('nft flush ruleset'),
-  lostReader: await isTold('kill ' + readers()),
   policy: await isTold('iptables-nft -P FORWARD DROP'),
+  lostReader: await isTold('kill ' + readers()),
 }
 for (const end of ends) end()
 await until(() => readers() === '')
@@ -30,6 +48,7 @@ answer(found)`
 
 describe('network / tables / monitor', () => {
   it("tells of others' changes through one reader, which it restarts and ends", () => {
-    deepEqual(onOwnMachine(script), { readers: 1, own: false, flush: true, lostReader: true, policy: true })
+    const told = { flush: true, lostReader: true, policy: true }
+    deepEqual(onOwnMachine(script), { readers: 1, own: false, edits: [0, 0, 1], ...told })
   }).timeout(60_000)
 })
