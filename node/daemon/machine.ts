@@ -258,6 +258,7 @@ export async function runMachine(
       ...kubeletGuards({ peer, store, journal, network, shutdown, access, podsOn: api.podsOn }),
       rulesInForce: (timeoutMs) => network.whenInForce(timeoutMs),
       waitEndpointOut: (waited, timeoutMs) => network.waitEndpointOut(waited, timeoutMs),
+      clusterRanges: [clusterCidr, services],
       preferAddress: (wanted) => network.preferAddress(wanted),
       imageFromPeers: (image, archive, from, pulled) =>
         imageFromPeers(

@@ -50,6 +50,8 @@ export interface KubeletDeps {
   readonly localReporter?: LocalReporter
   /** Resolves when the local copy of the state, as it is now, would survive a power cut. */
   readonly flushState: () => Promise<unknown>
+  /** The IPv4 ranges of Pods and Services. */
+  readonly clusterRanges?: readonly string[] | undefined
   /** The next sandbox should get this address, if it is free. */
   readonly preferAddress?: (address: string) => void
   /** Writes an archive of an image that was loaded on another peer into `file`; false when no peer that was asked has it. */

@@ -71,6 +71,12 @@ export interface ResizeInProgress {
   readonly error: string | undefined
 }
 
+/** The tunnel of a sidecar whose network other containers share. `lost`: it has closed, and no new one has come. */
+export type Tunnel = { readonly againMs: number } & (
+  | { readonly state: 'absent' | 'starting' | 'up' | 'lost' }
+  | { readonly state: 'unknown'; readonly reason: string }
+)
+
 export interface PodView {
   /** With the resources that are allocated to it, which after a resize need not be those of its spec. */
   readonly pod: Pod
@@ -93,6 +99,7 @@ export interface PodView {
   /** By id: containers that were stopped to be started again, however they ended. */
   readonly restarts: ReadonlySet<string>
   readonly nowMs: number
+  readonly tunnel?: Tunnel | undefined
   readonly evicted?: Eviction | undefined
   readonly refused?: Refusal | undefined
   readonly shutdown?: Shutdown | undefined

@@ -76,7 +76,9 @@ function checkedEntry(json: string, node: string, isGuest: boolean): TimedEntry 
   const time = parseLogTime(stringIn(fields, 'time'))
   const pod = stringIn(fields, 'pod')
   if (time === undefined || !namePattern.test(pod)) throw new RangeError('its response is malformed')
-  const line = { time, node, pod, uid: stringIn(fields, 'uid'), text: stringIn(fields, 'text') }
+  const service = stringIn(fields, 'service')
+  const origin = { node, pod, uid: stringIn(fields, 'uid'), ...(namePattern.test(service) ? { service } : {}) }
+  const line = { time, ...origin, text: stringIn(fields, 'text') }
   return isGuest ? { ...line, text: printable(line.text), guest: true } : line
 }
 

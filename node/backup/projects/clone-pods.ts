@@ -9,6 +9,7 @@ import {
   stopSignalAnnotation,
 } from '../../objects/docker/annotations.ts'
 import type { Container, PodSpec, PodTemplateSpec, Volume, VolumeMount } from '../../objects/generated/core-v1.ts'
+import { sharedNetworkAnnotation } from '../../objects/pods/projects.ts'
 import { isolatedLabel } from '../../objects/services/isolated.ts'
 import { optionalInitAnnotation } from '../../objects/pods/optional-init.ts'
 import { safeSysctls, securityViolations } from '../../objects/pods/security-levels.ts'
@@ -39,6 +40,7 @@ const annotationNames = [
   readyAfterAnnotation,
   stopSignalAnnotation,
   optionalInitAnnotation,
+  sharedNetworkAnnotation,
   'kubectl.kubernetes.io/default-container',
 ]
 /** Databases ask for these and run without them. They would put the clone ahead of production. */

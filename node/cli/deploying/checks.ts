@@ -4,10 +4,13 @@ import type { Client } from '../../client/client.ts'
 import { ApiError, ifOutOfReach } from '../../client/errors.ts'
 import { nodes } from '../../client/resource-types.ts'
 import type { Conversion } from '../../deploy/convert/types.ts'
+import { hasOlderNodes } from '../../deploy/registries/postponing.ts'
+import { sidecarsUnsupported } from '../../deploy/rollout/errors.ts'
 import { lookupName } from '../../images/model/lookup.ts'
 import { imagesPath, platformsName } from '../../images/model/upload.ts'
 import { comeBackSetting, oneLineSetting } from '../../copies/api.ts'
 import { lonePublicMachine } from '../../objects/node-address.ts'
+import { declaredFeatures } from '../../objects/pods/declared-features.ts'
 import { oneLineWarning } from '../../objects/volumes/fencing.ts'
 
 /** One warning for each volume that asks to come back by itself, and would not from the only public machine. */
@@ -22,6 +25,13 @@ export async function comeBackWarnings(client: Client, { objects }: Conversion):
   if (server === undefined) return []
   const warning = oneLineWarning(server, '`come_back_behind_one_line: true`')
   return asking.map(({ metadata }) => `warning: volume ${metadata.name}: come_back_after ${warning}`)
+}
+
+/** Throws SHOAL_SIDECARS_UNSUPPORTED if a node would start services without waiting for their sidecar's tunnel. */
+export async function checkSidecars(client: Client, { workloads }: Conversion): Promise<void> {
+  const services = workloads.flatMap(({ members = [] }) => members)
+  if (services.length > 0 && (await hasOlderNodes({ client }, declaredFeatures.sharedNetwork)))
+    throw sidecarsUnsupported.make({ services })
 }
 
 /** Whether the cluster is from before `shoal deploy`, or another Kubernetes. That it takes no images is the sign. */

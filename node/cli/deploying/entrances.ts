@@ -8,6 +8,7 @@ import { hostsOf, ingressFor, pathsOf, serviceOf } from '../../deploy/rollout/ki
 import { pause } from '../../deploy/rollout/session.ts'
 import { accountName, acmeLabel, acmeNamespace } from '../../acme/model/account.ts'
 import { whyLeftAlone } from '../../acme/model/wanted.ts'
+import { podsOfServices } from '../../objects/docker/shared-network.ts'
 import type { Node, Pod } from '../../objects/generated/core-v1.ts'
 import type { ObjectMeta } from '../../objects/generated/meta-v1.ts'
 import { outerAddress, readyAddresses } from '../../objects/node-address.ts'
@@ -125,7 +126,9 @@ async function readPlacement(
 ): Promise<PlacementOf> {
   const { items } = await client.resource(pods).list({ namespace: conversion.namespace })
   return (service) => {
-    const own = items.filter((pod) => isPodActive(pod) && pod.metadata.labels?.[serviceLabel] === objectName(service))
+    const own = items
+      .flatMap(podsOfServices)
+      .filter((pod) => isPodActive(pod) && pod.metadata.labels?.[serviceLabel] === objectName(service))
     const running = all.filter(({ metadata }) => own.some(({ spec }) => spec?.nodeName === metadata.name))
     return { all, running, pods: own }
   }

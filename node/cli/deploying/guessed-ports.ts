@@ -1,5 +1,6 @@
 // Tells the user of a service that became ready only because the wait for its guessed port ended. Pure.
 import { readyAfterMsOf } from '../../objects/docker/annotations.ts'
+import { podsOfServices } from '../../objects/docker/shared-network.ts'
 import type { Pod } from '../../objects/generated/core-v1.ts'
 import { serviceLabel } from '../../objects/pods/projects.ts'
 
@@ -21,4 +22,6 @@ function noteOf(pod: Pod): readonly string[] {
 }
 
 /** A warning for each such service among these Pods. */
-export const guessedPortNotes = (pods: readonly Pod[]): readonly string[] => [...new Set(pods.flatMap(noteOf))]
+export const guessedPortNotes = (pods: readonly Pod[]): readonly string[] => [
+  ...new Set(pods.flatMap(podsOfServices).flatMap(noteOf)),
+]

@@ -7,6 +7,7 @@ import { invalidProject } from '../../deploy/compose/errors.ts'
 import { composeNames, imageProject, outlineProject } from '../../deploy/compose/project.ts'
 import type { Project } from '../../deploy/compose/types.ts'
 import { namespaceOf, objectName } from '../../deploy/convert/names.ts'
+import { withPodMates } from '../../deploy/convert/selection.ts'
 import { onThisMachine, readCheckout } from '../../deploy/history/checkout.ts'
 import type { Remarks } from '../../deploy/history/recording.ts'
 import { readRecord } from '../../deploy/history/store.ts'
@@ -91,7 +92,7 @@ export function requestedSubject(context: CliContext, args: readonly string[], f
   return {
     project,
     folder: resolve(folder),
-    services: services.length === 0 ? undefined : services,
+    services: services.length === 0 ? undefined : withPodMates(project, services),
     asImage: isAmbiguous ? imageProject(first, flags.projectName === undefined ? undefined : project.name) : undefined,
   }
 }

@@ -2,6 +2,7 @@
 // an older version.
 import { messageOf } from '../../base/errors.ts'
 import { ApiError, ifNotFound } from '../../client/errors.ts'
+import { sharedContainerOf } from '../../objects/docker/shared-network.ts'
 import type { Pod } from '../../objects/generated/core-v1.ts'
 import {
   allPods,
@@ -37,9 +38,10 @@ export interface History {
 const isForbidden = (error: unknown): error is ApiError => error instanceof ApiError && error.code === 403
 
 /** Undefined if the server has no log history. */
-async function openHistory({ project, query }: HistoryRequest, name: string) {
+async function openHistory({ project, query }: HistoryRequest, name: string, container: string | undefined) {
   const pod = { metadata: { namespace: project.namespace, name } }
   const asked = new URLSearchParams([...query, ['history', 'true']])
+  if (container !== undefined) asked.set('container', container)
   const body = await openBody({ access: project.access, pod, subresource: 'log', query: asked }).catch(
     ifNotFound(undefined),
   )
@@ -48,10 +50,15 @@ async function openHistory({ project, query }: HistoryRequest, name: string) {
   return undefined
 }
 
-async function* linesOf(request: HistoryRequest, name: string, uncovered: Set<Pod>): AsyncGenerator<HistoryLine> {
-  const pods = request.pods.filter(({ metadata }) => name === allPods || name === metadata.name)
+async function* linesOf(
+  request: HistoryRequest,
+  only: Pod | undefined,
+  uncovered: Set<Pod>,
+): AsyncGenerator<HistoryLine> {
+  const name = only === undefined ? allPods : (only.metadata.name ?? '')
+  const pods = only === undefined ? request.pods : [only]
   try {
-    const body = await openHistory(request, name)
+    const body = await openHistory(request, name, only && sharedContainerOf(only))
     if (body === undefined) {
       request.warn(
         'logs of removed containers are missing: the cluster keeps no log history until it is upgraded',
@@ -82,13 +89,13 @@ async function* linesOf(request: HistoryRequest, name: string, uncovered: Set<Po
 }
 
 function linesByName(request: HistoryRequest, uncovered: Set<Pod>): AsyncGenerator<HistoryLine> {
-  return mergedByTime(request.pods.map(({ metadata }) => linesOf(request, metadata.name ?? '', uncovered)))
+  return mergedByTime(request.pods.map((pod) => linesOf(request, pod, uncovered)))
 }
 
 /** Resolves when all nodes have begun to answer or have failed. Failures become warnings. */
 export async function readHistory(request: HistoryRequest): Promise<History> {
   const uncovered = new Set<Pod>()
-  const rest = request.wantsAll ? linesOf(request, allPods, uncovered) : linesByName(request, uncovered)
+  const rest = request.wantsAll ? linesOf(request, undefined, uncovered) : linesByName(request, uncovered)
   const first = await rest.next()
   async function* lines(): AsyncGenerator<HistoryLine> {
     if (first.done !== true) yield first.value

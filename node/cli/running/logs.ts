@@ -9,6 +9,7 @@ import { objectName } from '../../deploy/convert/names.ts'
 import { noSuchService, serviceNotRunning } from '../../deploy/operating/errors.ts'
 import { containerOf, containerStatusOf, readPods, readServices, replicasIn } from '../../deploy/operating/services.ts'
 import { serviceOf } from '../../deploy/rollout/kinds.ts'
+import { sharedContainerOf } from '../../objects/docker/shared-network.ts'
 import type { Pod } from '../../objects/generated/core-v1.ts'
 import type { HistoryLine } from '../../objects/logs/history.ts'
 import { type LogLine, logLines, logTime, mergedByTime } from '../../objects/logs/lines.ts'
@@ -42,12 +43,16 @@ interface Reading {
   readonly printedUntil: Map<string, string>
 }
 
-function lineOf({ metadata: { name = '', uid = '' }, spec }: Pod, line: LogLine): HistoryLine {
-  return { ...line, pod: name, uid, node: spec?.nodeName ?? '' }
+function originOf(pod: Pod): Omit<HistoryLine, keyof LogLine> {
+  const { name = '', uid = '' } = pod.metadata
+  const service = sharedContainerOf(pod)
+  return { pod: name, uid, node: pod.spec?.nodeName ?? '', ...(service === undefined ? {} : { service }) }
 }
 
+const lineOf = (pod: Pod, line: LogLine): HistoryLine => ({ ...line, ...originOf(pod) })
+
 /** Includes the node, so that one node cannot make the command skip the lines of another. */
-const originKey = (node = '', podUid = ''): string => `${node}/${podUid}`
+const originKey = ({ node, uid, service = '' }: Omit<HistoryLine, keyof LogLine>): string => `${node}/${uid}/${service}`
 
 const unreadable = (pod: Pod, error: unknown): string =>
   `cannot read the log of ${pod.metadata.name}: ${messageOf(error)}`
@@ -112,15 +117,15 @@ async function* linesOf(
 
 function printer(flags: LogsFlags, pods: readonly Pod[]): Reading['print'] {
   const prefixes = new Map<string, string>()
-  const width = Math.max(0, ...pods.map(({ metadata }) => metadata.name?.length ?? 0))
+  const width = Math.max(0, ...pods.map(originOf).map(({ pod, service = pod }) => service.length))
   const prefixOf = (name: string): string => {
     if (flags.logPrefix === false) return ''
     const plain = `${name.padEnd(width)} | `
     return flags.color === false ? plain : styleText(colours[prefixes.size % colours.length] ?? 'cyan', plain)
   }
   let drained: Promise<unknown> | undefined
-  return async ({ pod, node, guest, time, text }) => {
-    const name = guest === true ? `${pod} (guest ${node})` : pod
+  return async ({ pod, service = pod, node, guest, time, text }) => {
+    const name = guest === true ? `${service} (guest ${node})` : service
     const prefix = prefixes.get(name) ?? prefixOf(name)
     prefixes.set(name, prefix)
     if (process.stdout.write(`${prefix}${flags.timestamps === true ? `${time} ` : ''}${text}\n`)) return
@@ -149,7 +154,7 @@ async function printOnce(
     }
   }
   for await (const line of mergedByTime([...history, ...pods.map(read)])) {
-    const key = originKey(line.node, line.uid)
+    const key = originKey(line)
     if (line.time > (printedUntil.get(key) ?? '')) printedUntil.set(key, line.time)
     await print(line)
   }
@@ -209,15 +214,14 @@ async function followPod(
 
 async function follow(reading: Reading, initial: readonly Pod[]): Promise<never> {
   const end = new AbortController()
-  const cursors = new Map<string | undefined, Cursor>(
-    initial.map((pod) => [pod.metadata.uid, { initialRun: runOf(pod) }]),
-  )
+  const cursors = new Map<string, Cursor>(initial.map((pod) => [originKey(originOf(pod)), { initialRun: runOf(pod) }]))
   try {
     for (let pods = initial; ; pods = await reading.findPods()) {
       for (const pod of pods) {
-        const cursor = cursors.get(pod.metadata.uid) ?? { initialRun: undefined }
-        cursors.set(pod.metadata.uid, cursor)
-        cursor.time ??= reading.printedUntil.get(originKey(pod.spec?.nodeName, pod.metadata.uid))
+        const key = originKey(originOf(pod))
+        const cursor = cursors.get(key) ?? { initialRun: undefined }
+        cursors.set(key, cursor)
+        cursor.time ??= reading.printedUntil.get(key)
         if (cursor.isOpen !== true && cursor.finishedRun !== runOf(pod)) void followPod(reading, pod, cursor, end)
       }
       await delay(reading.project.clock, lookEveryMs)

@@ -7,6 +7,7 @@ import { literal } from '../../deploy/convert/environment.ts'
 import { recordedConfig } from '../../deploy/convert/image-record.ts'
 import { podSpecOf } from '../../deploy/convert/live.ts'
 import { objectName } from '../../deploy/convert/names.ts'
+import { sidecarOf } from '../../deploy/convert/sidecars/views.ts'
 import type { WorkloadObject } from '../../deploy/convert/types.ts'
 import { startServices, stoppedDependencies } from '../../deploy/operating/lifecycle.ts'
 import { oneOffJob, type VolumeAccess } from '../../deploy/operating/one-off-job.ts'
@@ -242,11 +243,18 @@ export function runRun(context: CliContext, args: readonly [string, ...string[]]
     const stopped = flags.deps === false ? [] : await stoppedDependencies(project, all, object)
     if (stopped.length > 0) await applyChange(context, project, (session) => startServices(session, stopped, {}))
     const words = [...(request.entrypoint ?? []), ...request.command]
-    const ownPods = (): Promise<readonly Pod[]> => readPods(project, [object])
+    const sidecar = sidecarOf(object)
+    if (sidecar !== undefined) {
+      const remedy = '`shoal exec` runs a command in that network'
+      context.err(`This container is not in the network of ${sidecar}, and reaches only the project. ${remedy}.`)
+    }
+    // A shared Pod has the volumes of all its services, also of those that are stopped.
+    const holder = sidecar === undefined ? object : findService(project, all, sidecar)
+    const ownPods = (): Promise<readonly Pod[]> => readPods(project, [holder])
     const volumes = flags.shareVolumes === true ? 'shared' : await volumeAccessOf(object, words, ownPods)
     if (volumes === 'read-only')
       context.err(
-        `The volumes are read-only here, since ${service} is using them. To write, stop it first, or pass --share-volumes.`,
+        `The volumes are read-only here, since ${sidecar ?? service} is using them. To write, stop it first, or pass --share-volumes.`,
       )
     const plan = { request, flags, object, program, volumes, streams }
     try {

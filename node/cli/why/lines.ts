@@ -1,7 +1,10 @@
 // The lines that `shoal why` prints: each cause, and further in what lies behind it. Commands that waited for something
 // in vain print them too. What is said is decided in node/why; only the ends of logs are added here.
 import type { Client } from '../../client/client.ts'
+import { ifOutOfReach } from '../../client/errors.ts'
+import { deployments } from '../../client/resource-types.ts'
 import { causeInProject, inProjectTerms, isDeployed, kindInProject } from '../../deploy/project-words.ts'
+import { sharingServiceOf } from '../../objects/docker/shared-network.ts'
 import { isWell } from '../../why/answer.ts'
 import type { Answer, Cause, Subject as Asked } from '../../why/answer.ts'
 import { kinds } from '../../why/kinds.ts'
@@ -86,7 +89,11 @@ export async function subjectNamed(client: Client, namespace: string, name: stri
   const services = [kinds.deployments, kinds.daemonSets, kinds.cronJobs].map((kind) => ({ kind, namespace, name }))
   for (const subject of [...services, { kind: kinds.namespaces, namespace: '', name }])
     if (await isOfDeployed(client, subject)) return { ...subject, kind: subject.kind.kind }
-  return pod
+  // A service in another one's network runs in that one's Pod.
+  const listing = client.resource(deployments).list({ namespace })
+  const all = (await listing.catch(ifOutOfReach(undefined)))?.items ?? []
+  const sidecar = all.find(({ spec }) => sharingServiceOf(spec?.template ?? {}, name) !== undefined)?.metadata.name
+  return sidecar === undefined ? pod : { kind: 'Deployment', namespace, name: sidecar }
 }
 
 /** The answer about an object. Rejects if it is not there. */

@@ -22,6 +22,7 @@ import { ownerKeys, watchChildren } from '../owner-keys.ts'
 import { byOwner, ownerIndex, ownedBy, relatedPerNode } from '../ownership-index.ts'
 import { deleteObject, patchStatus } from '../writing.ts'
 import { nextAvailableInMs, planReplicas, planStatus, progressWaitMs, type ReplicaSetView } from './plan.ts'
+import { requestsFor } from './requests.ts'
 
 type Failure = { readonly reason: string; readonly message: string }
 
@@ -84,10 +85,21 @@ export class ReplicaSetController<T extends ApiObject> implements Controller {
     await claimChildren(this.#deps.client, this.#kind.type, replicaSet, this.#pods)
     const failure = await this.#scale(this.#view(key, object), signal)
     const after = this.#view(key, object)
+    await this.#passRequests(after)
     await this.#report(this.#sets.cache.get(key) ?? object, after, failure)
     // The failure itself makes the queue try again, later each time.
     if (failure !== undefined) throw failure.cause
     return { againAfterMs: nextAvailableInMs(after) }
+  }
+
+  async #passRequests({ replicaSet, pods }: ReplicaSetView): Promise<void> {
+    for (const pod of pods) {
+      const { name = '', namespace, uid } = pod.metadata
+      const annotations = requestsFor(replicaSet, pod)
+      if (annotations === undefined) continue
+      const patch = { metadata: { uid, annotations } }
+      await this.#deps.client.resource(podType).patch(name, namespace, patch).catch(ifNotFound(undefined))
+    }
   }
 
   #view(key: string, object: T): ReplicaSetView {
@@ -129,11 +141,14 @@ export class ReplicaSetController<T extends ApiObject> implements Controller {
   async #createOne(replicaSet: ReplicaSet, name: string): Promise<void> {
     const template = replicaSet.spec?.template
     const { namespace, name: ownerName = '' } = replicaSet.metadata
+    const requests = requestsFor(replicaSet)
+    const own = template?.metadata?.annotations
+    const annotations = requests === undefined ? own : { ...own, ...requests }
     try {
       const pod = await this.#deps.client.resource(podType).create({
         metadata: {
           name, namespace, generateName: `${ownerName}-`,
-          labels: template?.metadata?.labels, annotations: template?.metadata?.annotations, finalizers: template?.metadata?.finalizers,
+          labels: template?.metadata?.labels, annotations, finalizers: template?.metadata?.finalizers,
           ownerReferences: [controllerReference(groupVersion(this.#kind.type), this.#kind.type.kind, replicaSet.metadata)],
         },
         spec: template?.spec,

@@ -24,7 +24,8 @@ interface Page {
 const pageLines = 10_000
 const defaultAgeMs = 12 * 3_600_000
 
-const originOf = ({ pod, node, guest }: HistoryLine): string => (guest === true ? `${pod} (guest ${node})` : pod)
+const originOf = ({ pod, service = pod, node, guest }: HistoryLine): string =>
+  guest === true ? `${service} (guest ${node})` : service
 
 async function readPage(path: string, maxLines: number, signal: AbortSignal | null): Promise<Page> {
   const reader = (await ask(path, { signal })).body?.pipeThrough(new TextDecoderStream()).getReader()

@@ -10,6 +10,7 @@ import { followLog, logPath } from '../log-lines.ts'
 import type { Line, Source } from '../log-lines.ts'
 import type { Pod } from '../objects.ts'
 import { attempt } from '../parts/asking.ts'
+import { sharedNetworkAnnotation } from '../shared.ts'
 
 const tailLines = 1_000
 /** Longer logs lose their beginning in the page. */
@@ -57,7 +58,10 @@ async function readPrevious(source: Source, signal: AbortSignal): Promise<readon
   return text.replace(/\n$/, '').split('\n').map((line) => shownOf({ time: '', text: line }, source.pod))
 }
 
-function useLogs(sources: readonly Source[], isPrevious: boolean): Followed {
+/** `title` stands before its lines in place of the Pod's name. */
+type TitledSource = Source & { readonly title?: string }
+
+function useLogs(sources: readonly TitledSource[], isPrevious: boolean): Followed {
   const [shown, show] = useState<Followed>(nothing)
   const key = JSON.stringify([sources, isPrevious])
   useEffect(() => {
@@ -73,8 +77,9 @@ function useLogs(sources: readonly Source[], isPrevious: boolean): Followed {
     }
     show(nothing)
     for (const source of sources) {
+      const from = source.title ?? source.pod
       const tell = (state: string): void => {
-        states.set(source.pod, state)
+        states.set(from, state)
         draw()
       }
       const add = (more: readonly Shown[]): void => {
@@ -85,7 +90,10 @@ function useLogs(sources: readonly Source[], isPrevious: boolean): Followed {
         draw()
       }
       if (isPrevious) readPrevious(source, stop.signal).then(add, (error: unknown) => { if (!stop.signal.aborted) tell(error instanceof Error ? error.message : String(error)) })
-      else void followLog(source, tailLines, stop.signal, { tell, take: (more) => add(more.map((line) => shownOf(line, source.pod))) })
+      else {
+        const take = (more: readonly Line[]): void => add(more.map((line) => shownOf(line, from)))
+        void followLog(source, tailLines, stop.signal, { tell, take })
+      }
     }
     return () => {
       stop.abort()
@@ -179,8 +187,13 @@ export function Log({ pod }: { readonly pod: Pod }): JSX.Element {
 
 /** The logs of several Pods in one, each line with the Pod that wrote it. */
 export function LogTogether({ pods, name }: { readonly pods: readonly Pod[]; readonly name: string }): JSX.Element {
-  const sources = pods.slice(0, mostSources).map(({ metadata, spec }) => ({ namespace: metadata.namespace ?? '', pod: metadata.name, container: spec?.containers[0]?.name ?? '' }))
+  const all = pods.flatMap(({ metadata: { namespace = '', name: pod, annotations }, spec }) => {
+    const names = spec?.containers.map((container) => container.name) ?? []
+    if (annotations?.[sharedNetworkAnnotation] === undefined) return [{ namespace, pod, container: names[0] ?? '' }]
+    return names.map((container) => ({ namespace, pod, container, title: container }))
+  })
+  const sources = all.slice(0, mostSources)
   return h('div', { class: 'page full' },
-    pods.length > mostSources ? h('p', { class: 'quiet' }, `The first ${mostSources} of ${pods.length} Pods.`) : undefined,
+    all.length > mostSources ? h('p', { class: 'quiet' }, `The first ${mostSources} of ${all.length} Pods.`) : null,
     h(Lines, { sources, name, isPrevious: false }))
 }

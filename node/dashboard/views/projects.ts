@@ -9,7 +9,9 @@ import {
   parseRecord,
   recordName,
   serviceLabel,
+  sharedNetworkAnnotation,
   shortImage,
+  stoppedContainersAnnotation,
   stoppedKey,
 } from '../shared.ts'
 import type { RevisionSummary } from '../../objects/pods/project-record.ts'
@@ -36,6 +38,7 @@ interface Service {
   readonly name: string
   readonly kind: Kind
   readonly workload: Workload
+  readonly image: string
   readonly health: Health
 }
 
@@ -44,16 +47,29 @@ interface ProjectProps {
   readonly name: string
 }
 
-function serviceOf(kind: Kind, workload: Workload): Service {
+/** A workload runs one service, or a sidecar and the services in its network. */
+function servicesOf(kind: Kind, workload: Workload): readonly Service[] {
   const { name, labels, annotations } = workload.metadata
   const health = workloadHealth(kind.kind, workload)
   const isStopped = health.tone === 'idle' && annotations?.[stoppedKey] !== undefined
-  return {
+  const template = (workload.spec?.jobTemplate?.spec ?? workload.spec)?.template
+  const [first, ...others] = template?.spec?.containers ?? []
+  const own: Service = {
     name: labels?.[serviceLabel] ?? name,
     kind,
     workload,
+    image: first?.image ?? '',
     health: isStopped ? { ...health, word: 'Stopped' } : health,
   }
+  if (template?.metadata?.annotations?.[sharedNetworkAnnotation] === undefined) return [own]
+  const stopped = annotations?.[stoppedContainersAnnotation]?.split(',') ?? []
+  const members = others.map((container): Service => ({
+    ...own,
+    name: container.name,
+    image: container.image ?? '',
+    health: stopped.includes(container.name) ? { ...health, tone: 'idle', word: 'Stopped' } : own.health,
+  }))
+  return [own, ...members]
 }
 
 /** The Jobs of a CronJob have its labels too. */
@@ -66,7 +82,7 @@ function useServices(namespace: string): {
 } {
   const lists = workloadKinds.map((kind) => ({ kind, found: useCollection<Workload>(pathOf(kind, namespace)) }))
   const services = lists.flatMap(({ kind, found }) =>
-    found.items.filter(isDeployed).map((item) => serviceOf(kind, item)),
+    found.items.filter(isDeployed).flatMap((item) => servicesOf(kind, item)),
   )
   return {
     services: services.sort((a, b) => a.name.localeCompare(b.name)),
@@ -80,11 +96,16 @@ const line = (key: string, title: ComponentChild, details: string, ...end: Compo
 const lines = (items: readonly JSX.Element[], none: string): JSX.Element =>
   items.length === 0 ? empty(none) : h('ul', { class: 'lines' }, items)
 
-function serviceLine({ name, kind, workload, health }: Service): JSX.Element {
-  const { metadata, spec } = workload
-  const image = (spec?.jobTemplate?.spec ?? spec)?.template?.spec?.containers?.[0]?.image ?? ''
+function serviceLine({ name, kind, workload, image, health }: Service): JSX.Element {
+  const { metadata } = workload
   const title = link(pageOf(kind, metadata.namespace ?? '', metadata.name), name, 'name')
-  return line(metadata.uid, title, shortImage(image), h('span', null, progressOf(kind.kind, workload)), badge(health))
+  return line(
+    `${metadata.uid} ${name}`,
+    title,
+    shortImage(image),
+    h('span', null, progressOf(kind.kind, workload)),
+    badge(health),
+  )
 }
 
 function claimLine(claim: Claim, trouble: string | undefined): JSX.Element {

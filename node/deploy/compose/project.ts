@@ -75,7 +75,7 @@ function projectOf(
   }
   const active = new Map(all.filter(([, service]) => isActive(service)))
   if (active.size === 0) throw root.get('services').mistake('none is in an active profile; choose one with --profile')
-  const services = readServices(active, reading)
+  const services = readServices(active, about.name, reading)
   const resources = readResources(services, reading)
   reportUnread(root, reading.findings)
   const { warnings, refusals } = reading.findings

@@ -241,6 +241,8 @@ export interface Service extends Written {
   /** The keys of its networks; empty if `networkMode` is set. */
   readonly networks: readonly string[]
   readonly networkMode: 'host' | 'none' | undefined
+  /** The service whose network it uses. `networks` and `networkMode` are then those of that one. */
+  readonly sidecar?: string | undefined
   /**
    * Further names by which others find it: aliases, `container_name`, `hostname`, and those of the `links` of others.
    */

@@ -12,9 +12,12 @@ import { planExposure } from './network/exposure.ts'
 import { addPolicy } from './network/policies.ts'
 import { addServices, planNames } from './network/services.ts'
 import type { ServicePlan } from './pod.ts'
-import { readinessRule, startSecondsOf, withImageHealthcheck } from './readiness.ts'
+import { readinessRule, withImageHealthcheck } from './readiness.ts'
 import { isJob, replacementOf } from './replacement.ts'
-import { planStorage, sharingWith } from './storage/mounts.ts'
+import { groupsOf, hostOf, togetherWith, withSharedPods } from './sidecars/groups.ts'
+import { merged, startSecondsOfAll } from './sidecars/merging.ts'
+import { addOneOffPolicy } from './sidecars/one-off-policy.ts'
+import { planStorage } from './storage/mounts.ts'
 import type { Conversion, ConvertOptions, ProjectObject, Workload } from './types.ts'
 import { workloadOf } from './workload.ts'
 
@@ -40,7 +43,7 @@ function plansOf(converting: Converting): readonly ServicePlan[] {
     const service = withImageHealthcheck(written, converting)
     const exposure = required(exposures.get(service.name), 'the exposure of each service')
     const storage = required(storages.get(service.name), 'the storage of each service')
-    const common = { service, exposure, storage, together: sharingWith(service.name, storages) }
+    const common = { service, exposure, storage, together: togetherWith(service, storages, converting) }
     if (isJob(service, exposure, converting)) return { ...common, isJob: true, stopsFirst: false, isAlone: false }
     return { ...common, isJob: false, ...replacementOf(service, exposure, storage, converting) }
   })
@@ -48,16 +51,23 @@ function plansOf(converting: Converting): readonly ServicePlan[] {
 
 function workloadsOf(plans: readonly ServicePlan[], converting: Converting): readonly Workload[] {
   const workloads: Workload[] = []
-  for (const plan of plans) {
-    const { name, dependsOn, restartsWith } = plan.service
-    const followed = workloads.filter(({ service }) => restartsWith.includes(service)).map(({ object }) => object)
-    const object = asJson(workloadOf(plan, followed, converting))
+  for (const { plans: group, dependsOn } of groupsOf(plans, converting)) {
+    const [plan, ...others] = group
+    const { name } = plan.service
+    const restartsWith = group.flatMap(({ service }) => service.restartsWith)
+    const hosts = plans
+      .filter(({ service }) => restartsWith.includes(service.name))
+      .map(({ service }) => hostOf(service))
+    const followed = workloads.filter(({ service }) => hosts.includes(service)).map(({ object }) => object)
+    const members = group.map((each) => ({ plan: each, object: workloadOf(each, followed, converting) }))
+    const object = asJson(merged(members, converting))
     workloads.push({
       service: name,
       name: objectName(name),
+      ...(others.length === 0 ? {} : { members: others.map(({ service }) => service.name) }),
       object,
       dependsOn,
-      startSeconds: startSecondsOf(plan.service),
+      startSeconds: startSecondsOfAll(group),
       readinessRule: plan.isJob ? undefined : readinessRule(plan.service, plan.exposure, converting),
     })
   }
@@ -82,7 +92,7 @@ export function convert(project: Project, options: ConvertOptions = {}): Convers
   const converting = new Converting(project, options)
   const { findings, namespace } = converting
   checkNames(converting)
-  const plans = plansOf(converting)
+  const plans = withSharedPods(plansOf(converting), converting)
   const lasting = plans.filter((plan) => !plan.isJob)
   const names = planNames(
     lasting.map(({ service }) => service),
@@ -92,6 +102,7 @@ export function convert(project: Project, options: ConvertOptions = {}): Convers
     addServices(service, names.get(service.name) ?? [], exposure, converting),
   )
   for (const { service, exposure } of plans) addPolicy(service, exposure, converting)
+  for (const { service } of plans) addOneOffPolicy(service, converting)
   const workloads = workloadsOf(plans, converting)
   if (findings.refusals.length > 0) throw projectRefused.make({ findings: findings.refusals })
 

@@ -57,15 +57,15 @@ export class Converting {
     else this.#objects.set(key, object)
   }
 
-  /** What selects the Pods of a service. */
-  selector(service: Service): Texts {
-    return { [projectLabel]: this.name, [serviceLabel]: objectName(service.name) }
+  /** What selects the Pods of a service. One with a sidecar runs in the sidecar's. */
+  selector({ name, sidecar }: Service): Texts {
+    return { [projectLabel]: this.name, [serviceLabel]: objectName(sidecar ?? name) }
   }
 
   /** The labels of what belongs to a service, or to the whole project. */
   labels(service?: Service): Texts {
-    const own = service === undefined ? { [projectLabel]: this.name } : this.selector(service)
-    return { [managerLabel]: 'shoal', ...own }
+    const own: Texts = service === undefined ? {} : { [serviceLabel]: objectName(service.name) }
+    return { [managerLabel]: 'shoal', [projectLabel]: this.name, ...own }
   }
 
   metadata(name: string, service?: Service, annotations: Texts = {}): ObjectMeta & { readonly name: string } {

@@ -3,6 +3,7 @@ import { posix } from 'node:path'
 import type { PodSpec, PodTemplateSpec, Volume } from '../../objects/generated/core-v1.ts'
 import { stoppedKey } from '../../objects/pods/projects.ts'
 import { objectName } from './names.ts'
+import { byService } from './sidecars/views.ts'
 import { type ProjectObject, serviceLabel } from './types.ts'
 
 export { pinnedMachine } from '../../objects/volumes/writers.ts'
@@ -28,6 +29,7 @@ export function templateOf(object: ProjectObject): PodTemplateSpec | undefined {
 /** The templates of a service's workloads, by its name in the compose file. */
 export function liveTemplates(live: readonly ProjectObject[] | undefined, service: string): readonly PodTemplateSpec[] {
   return (live ?? [])
+    .flatMap(byService)
     .filter(({ metadata }) => metadata.labels?.[serviceLabel] === objectName(service))
     .flatMap((object) => templateOf(object) ?? [])
 }
@@ -42,8 +44,10 @@ export function withPodSpec<T extends ProjectObject>(object: T, changes: Partial
   return copy
 }
 
-/** The mounts of the object's main container. */
-export function mountsOf(object: ProjectObject): readonly LiveMount[] {
+/** The mounts of the services that the object runs. */
+export const mountsOf = (object: ProjectObject): readonly LiveMount[] => byService(object).flatMap(mountsOfService)
+
+function mountsOfService(object: ProjectObject): readonly LiveMount[] {
   const pod = podSpecOf(object)
   if (pod === undefined) return []
   const service = object.metadata.labels?.[serviceLabel] ?? ''
@@ -66,7 +70,10 @@ export const liveDeployment = (
   live: readonly ProjectObject[] | undefined,
   service: string,
 ): DeploymentObject | undefined =>
-  live?.filter((object) => object.kind === 'Deployment').find(({ metadata }) => metadata.name === objectName(service))
+  live
+    ?.filter((object) => object.kind === 'Deployment')
+    .flatMap(byService)
+    .find(({ metadata }) => (metadata.labels?.[serviceLabel] ?? metadata.name) === objectName(service))
 
 /** The replicas that it runs or, after `shoal stop`, will run again. */
 export function runningReplicas({ metadata, spec }: DeploymentObject): number {

@@ -2,6 +2,7 @@
 import type { Project } from '../compose/types.ts'
 import { podSpecOf } from './live.ts'
 import { objectName } from './names.ts'
+import { hostOf } from './sidecars/groups.ts'
 import { type Conversion, type ProjectObject, serviceLabel, type WantedBuild } from './types.ts'
 
 const serviceOf = ({ metadata }: ProjectObject): string | undefined => metadata.labels?.[serviceLabel]
@@ -15,22 +16,28 @@ export function withDependencies(
   const deployed = new Set(live.filter((object) => podSpecOf(object) !== undefined).map(serviceOf))
   const chosen = new Set(named)
   for (const name of chosen) {
-    for (const { service, condition } of workloads.find((each) => each.service === name)?.dependsOn ?? []) {
+    const { members = [], dependsOn = [] } = workloads.find((each) => each.service === name) ?? {}
+    for (const member of members) chosen.add(member)
+    for (const { service, condition } of dependsOn) {
       if (condition === 'service_completed_successfully' || !deployed.has(objectName(service))) chosen.add(service)
     }
   }
   return [...chosen]
 }
 
+/** The services, and those that share a Pod with one of them: it is replaced as a whole. */
+export function withPodMates({ services }: Project, named: readonly string[]): readonly string[] {
+  const hosts = services.filter(({ name }) => named.includes(name)).map(hostOf)
+  return [...new Set([...named, ...services.filter((each) => hosts.includes(hostOf(each))).map(({ name }) => name)])]
+}
+
 /** The services, and those with which they restart: their Pod templates depend on the images of those. */
-export function withFollowed(
-  { services }: Project,
-  selected: readonly string[] | undefined,
-): readonly string[] | undefined {
+export function withFollowed(project: Project, selected: readonly string[] | undefined): readonly string[] | undefined {
   if (selected === undefined) return undefined
   const all = new Set(selected)
   for (const name of all) {
-    for (const followed of services.find((service) => service.name === name)?.restartsWith ?? []) all.add(followed)
+    const followed = project.services.find((service) => service.name === name)?.restartsWith ?? []
+    for (const other of withPodMates(project, followed)) all.add(other)
   }
   return [...all]
 }

@@ -104,6 +104,8 @@ export interface Workload {
   readonly service: string
   /** As a DNS label: the name of its container, and the value of `serviceLabel`. */
   readonly name: string
+  /** The services in its network, which its Pod runs too. */
+  readonly members?: readonly string[]
   /** It is also among `Conversion.objects`. */
   readonly object: WorkloadObject
   /** Each names the `service` of an earlier workload. */

@@ -39,16 +39,21 @@ function daemonSetSpec(plan: ServicePlan, template: PodTemplateSpec, converting:
   }
 }
 
+/** The deadline for Pods that may take this long to start; undefined if the default is enough. */
+export function progressDeadlineOf(startSeconds: number): number | undefined {
+  const neededSeconds = wholeSeconds(startSeconds + 60)
+  return neededSeconds > defaultProgressSeconds ? neededSeconds : undefined
+}
+
 function deploymentSpec(plan: ServicePlan, template: PodTemplateSpec, converting: Converting): DeploymentSpec {
   const { replicas, delaySeconds = defaultMinReadySeconds } = plan.service.deploy
-  const neededSeconds = wholeSeconds(startSecondsOf(plan.service) + delaySeconds + 60)
   // A rolling update would start the new Pod while the old one is still ending.
   const isRecreated = plan.stopsFirst && (replicas ?? 1) <= 1
   return {
     replicas,
     selector: { matchLabels: converting.selector(plan.service) },
     minReadySeconds: wholeSeconds(delaySeconds),
-    progressDeadlineSeconds: neededSeconds > defaultProgressSeconds ? neededSeconds : undefined,
+    progressDeadlineSeconds: progressDeadlineOf(startSecondsOf(plan.service) + delaySeconds),
     strategy: isRecreated ? { type: 'Recreate' } : { type: 'RollingUpdate', rollingUpdate: rollingOf(plan) },
     template,
   }

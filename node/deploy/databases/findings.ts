@@ -54,7 +54,8 @@ const isAnonymous = (mount: LiveMount, { all }: Change): boolean =>
 /** Only a server that runs proves that the data are of its version. A stopped one may have been upgraded by hand. */
 function isRunning({ object }: DatabaseServer): boolean {
   if (object.kind === 'DaemonSet') return (object.status?.numberReady ?? 0) > 0
-  if (object.kind !== 'Deployment') return false
+  // A service that is stopped in a shared Pod has no replicas, although that Pod is ready.
+  if (object.kind !== 'Deployment' || object.spec?.replicas === 0) return false
   const { observedGeneration, replicas, updatedReplicas, readyReplicas = 0 } = object.status ?? {}
   return observedGeneration === object.metadata.generation && updatedReplicas === replicas && readyReplicas > 0
 }

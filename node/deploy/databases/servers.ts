@@ -7,6 +7,7 @@ import { serverArgument } from '../../objects/volumes/writers.ts'
 import { isWithin } from '../compose/disk.ts'
 import { recordedConfig } from '../convert/image-record.ts'
 import { type LiveMount, mountsOf, podSpecOf } from '../convert/live.ts'
+import { byService } from '../convert/sidecars/views.ts'
 import type { ProjectObject } from '../convert/types.ts'
 import { serviceOf } from '../rollout/kinds.ts'
 import { filesOf, variablesOf } from '../rollout/settings.ts'
@@ -123,5 +124,6 @@ export function serversIn(
 ): readonly DatabaseServer[] {
   return objects
     .filter(({ kind }) => kind === 'Deployment' || kind === 'DaemonSet')
+    .flatMap(byService)
     .flatMap((object) => serverOf(object, all, known) ?? [])
 }

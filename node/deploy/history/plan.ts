@@ -3,6 +3,7 @@
 import { changesDatabase } from '../../objects/returning/database-jobs.ts'
 import { isWithin } from '../compose/disk.ts'
 import { folderOf, type LiveMount, mountsOf, pinnedMachine } from '../convert/live.ts'
+import { byService, membersOf } from '../convert/sidecars/views.ts'
 import { isDatabaseFolder } from '../convert/storage/databases.ts'
 import { holdsData } from '../convert/storage/machine-paths.ts'
 import { importsIn, onImportedVolumes } from '../convert/storage/imports.ts'
@@ -80,13 +81,13 @@ function nodeChange(before: LiveMount, { service, pod }: LiveMount): readonly st
 
 /** One line for each path at which a service keeps data now, and the revision would find other data or none. */
 export function storageChanges({ workloads, inactive }: Conversion, live: readonly ProjectObject[]): readonly string[] {
-  const deployed = new Set(live.filter(isWorkload).map(serviceOf))
+  const deployed = new Set(live.filter(isWorkload).flatMap(byService).map(serviceOf))
   const wanted = workloads.flatMap(({ object }) => mountsOf(object))
   const returning = wanted.filter(({ service, readOnly }) => !deployed.has(service) && !readOnly)
   return live.flatMap(mountsOf).flatMap((mount) => {
     const now = storageOf(mount)
     if (now === undefined || mount.readOnly || inactive.includes(mount.service)) return []
-    const stays = workloads.some(({ name }) => name === mount.service)
+    const stays = workloads.some(({ name, object }) => [name, ...membersOf(object)].includes(mount.service))
     const mounts = stays ? wanted.filter(({ service }) => service === mount.service) : returning
     const same = mounts.find((each) => storageOf(each) === now)
     if (same !== undefined) return nodeChange(mount, same)

@@ -6,6 +6,7 @@ import type { JsonObject } from '../../objects/json.ts'
 import type { RevisionSummary } from '../../objects/pods/project-record.ts'
 import { podReferences } from '../../objects/pods/references.ts'
 import { podSpecOf } from '../convert/live.ts'
+import { byService } from '../convert/sidecars/views.ts'
 import type { Conversion, ProjectObject, Workload } from '../convert/types.ts'
 import { isSuperseded } from '../rollout/jobs.ts'
 import { keyOf, manager, serviceOf } from '../rollout/kinds.ts'
@@ -88,7 +89,7 @@ export function needsOf(objects: readonly ProjectObject[]): readonly string[] {
 export function factsOf({ objects }: Revision): Pick<RevisionSummary, 'images' | 'initImages' | 'files' | 'digest'> {
   const images = new Map<string, string>()
   const initImages = new Set<string>()
-  for (const object of objects) {
+  for (const object of objects.flatMap(byService)) {
     const { containers = [], initContainers = [] } = podSpecOf(object) ?? {}
     const main = containers[0]?.image
     if (main !== undefined) images.set(serviceOf(object), main)
@@ -108,7 +109,7 @@ export function factsOf({ objects }: Revision): Pick<RevisionSummary, 'images' |
  */
 export function hasDrifted({ images }: RevisionSummary, live: readonly ProjectObject[]): boolean {
   const recorded = new Map(Object.entries(images))
-  return live.some((object) => {
+  return live.flatMap(byService).some((object) => {
     const running = object.kind === 'Job' ? undefined : podSpecOf(object)?.containers[0]?.image
     return running !== undefined && running !== recorded.get(serviceOf(object))
   })

@@ -6,6 +6,8 @@ import type { Pod } from '../../objects/generated/core-v1.ts'
 import { isPodTerminal } from '../../objects/pods/lifecycle.ts'
 import { restartsWithAnnotation } from '../../objects/pods/projects.ts'
 import { podSpecOf, templateOf } from '../convert/live.ts'
+import { objectName } from '../convert/names.ts'
+import { byService, membersOf } from '../convert/sidecars/views.ts'
 import type { Workload, WorkloadObject } from '../convert/types.ts'
 import { readRecord, readRevision } from '../history/store.ts'
 import { objectStays } from '../rollout/errors.ts'
@@ -18,7 +20,8 @@ import { isStopped, replicasOf, startPatch, stopPatch } from '../rollout/stoppin
 import { stopsFirst, successorsOf } from '../rollout/successors.ts'
 import { patch } from '../rollout/writing.ts'
 import { operationRefused } from './errors.ts'
-import { findService, isOneOff, type ProjectPlace, readPods, readServices, selectServices } from './services.ts'
+import { restartMembers, type Selection, selectionOf, startMembers, stopMembers, withFollowers } from './members.ts'
+import { findService, isOneOff, type ProjectPlace, readDeployed, readPods, selectServices } from './services.ts'
 import { isOnlyWriter } from './writers.ts'
 
 /** A session under the project's lock. */
@@ -60,7 +63,7 @@ async function inOrder(
 }
 
 async function livingPods(session: ProjectSession, object: WorkloadObject): Promise<readonly Pod[]> {
-  return (await readPods(session, [object])).filter((pod) => !isPodTerminal(pod))
+  return (await readPods(session, byService(object))).filter((pod) => !isPodTerminal(pod))
 }
 
 /** The Pod's grace period that leaves its container `graceSeconds` after the stop signal. */
@@ -123,6 +126,7 @@ async function stopOne(
   }
   const isFinishing = isTask && (await livingPods(session, object)).length > 0
   session.say(`${service}: ${isFinishing ? 'its current run is left to finish' : 'stopped'}`)
+  for (const member of membersOf(object)) session.say(`${member}: stopped, since it uses the network of ${service}`)
 }
 
 /** Stops the named services or all, each before its dependencies. Their containers of `shoal run` end too. */
@@ -131,19 +135,36 @@ export async function stopServices(
   names: readonly string[],
   options: LifecycleOptions,
 ): Promise<readonly Failure[]> {
-  let left = await inOrder(session, selectServices(session, await readServices(session), names))
-  if (options.isDryRun === true) return preview(session, left, 'stopped')
+  const all = await readDeployed(session)
+  const selection = selectionOf(session, all, names)
+  let left = await inOrder(session, selectServices(session, all, selection.names))
+  if (options.isDryRun === true) return preview(session, left, 'stopped', selection)
+  const stop = (workload: Workload): Promise<void> =>
+    selection.isWhole(workload.object)
+      ? stopOne(session, workload, options.graceSeconds)
+      : stopMembers(session, workload.object, selection.membersIn(workload.object), options.graceSeconds)
   while (left.length > 0) {
     const needed = new Set(left.flatMap(({ dependsOn }) => dependsOn.map(({ service }) => service)))
     const due = left.filter(({ service }) => !needed.has(service))
-    await Promise.all(due.map((workload) => stopOne(session, workload, options.graceSeconds)))
+    await Promise.all(due.map(stop))
     left = left.filter((workload) => !due.includes(workload))
   }
   return []
 }
 
-function preview({ say }: Session, workloads: readonly Workload[], result: string): readonly Failure[] {
-  for (const { service } of workloads) say(`${service}: would be ${result}`)
+/** The services of a workload that a command acts on. */
+function titleOf({ service, object }: Workload, selection: Selection | undefined): string {
+  const isPart = selection !== undefined && !selection.isWhole(object) && !isDown(object)
+  return (isPart ? selection.membersIn(object) : [service, ...membersOf(object)]).join(', ')
+}
+
+function preview(
+  { say }: Session,
+  workloads: readonly Workload[],
+  result: string,
+  selection?: Selection,
+): readonly Failure[] {
+  for (const workload of workloads) say(`${titleOf(workload, selection)}: would be ${result}`)
   return []
 }
 
@@ -152,8 +173,14 @@ async function writeAndWait(
   workloads: readonly Workload[],
   write: (object: WorkloadObject) => Promise<void>,
   { timeoutMs }: LifecycleOptions,
+  selection?: Selection,
 ): Promise<readonly Failure[]> {
-  const steps = workloads.map((workload) => ({ workload, write: () => write(workload.object), isTolerated: true }))
+  const steps = workloads.map((workload) => ({
+    workload,
+    write: () => write(workload.object),
+    isTolerated: true,
+    title: titleOf(workload, selection),
+  }))
   const { fatal, tolerated } = await rollOut(session, steps, timeoutMs)
   return fatal === undefined ? tolerated : [fatal, ...tolerated]
 }
@@ -186,17 +213,21 @@ export async function startServices(
   names: readonly string[],
   options: LifecycleOptions,
 ): Promise<readonly Failure[]> {
-  const workloads = await inOrder(session, startable(session, await readServices(session), names, 'start'))
+  const all = await readDeployed(session)
+  const selection = selectionOf(session, all, names)
+  const workloads = await inOrder(session, startable(session, all, selection.names, 'start'))
   if (options.isDryRun === true)
     return preview(
       session,
-      workloads.filter(({ object }) => isDown(object)),
+      workloads.filter(({ object }) => byService(object).some(isDown)),
       'started',
+      selection,
     )
   const start = async (object: WorkloadObject): Promise<void> => {
+    await startMembers(session, object, selection.membersIn(object))
     if (isDown(object) || object.kind === 'CronJob') await patch(session, object, startPatch(object))
   }
-  return writeAndWait(session, workloads, start, options)
+  return writeAndWait(session, workloads, start, options, selection)
 }
 
 /** The stopped servers that a service depends on, directly or through others. Schedules stay suspended. */
@@ -249,15 +280,22 @@ export async function restartServices(
   names: readonly string[],
   options: LifecycleOptions,
 ): Promise<readonly Failure[]> {
-  const all = await readServices(session)
-  const named = startable(session, all, names, 'restart')
+  const all = await readDeployed(session)
+  const selection = selectionOf(session, all, names)
+  const named = startable(session, all, selection.names, 'restart')
   const chosen = options.withDependents === false ? named : withDependents(await inOrder(session, all), named)
   const workloads = await inOrder(session, chosen)
-  if (options.isDryRun === true) return preview(session, workloads, 'restarted')
-  await checkRestart(session, chosen, options)
+  if (options.isDryRun === true) return preview(session, workloads, 'restarted', selection)
+  await checkRestart(session, chosen.filter(selection.isWhole), options)
   const { graceSeconds } = options
   const annotations = { 'kubectl.kubernetes.io/restartedAt': microTimestamp(session.clock.wallMs()) }
   const restart = async (object: WorkloadObject): Promise<void> => {
+    const members = selection.membersIn(object)
+    if (!selection.isWhole(object) && !isDown(object)) {
+      const restarted = options.withDependents === false ? members : withFollowers(object, members)
+      return restartMembers(session, object, restarted, graceSeconds)
+    }
+    await startMembers(session, object, members)
     if (isDown(object)) return patch(session, object, startPatch(object))
     if (object.kind === 'CronJob') return
     const direct = (await livingPods(session, object)).filter(
@@ -270,7 +308,7 @@ export async function restartServices(
     await session.checkpoint()
     await shortenGracePeriods(session, chosen, graceSeconds)
   }
-  const failures = await writeAndWait({ ...session, checkpoint }, workloads, restart, options)
+  const failures = await writeAndWait({ ...session, checkpoint }, workloads, restart, options, selection)
   await shortenGracePeriods(session, chosen, graceSeconds)
   return failures
 }
@@ -278,6 +316,7 @@ export async function restartServices(
 function whyNotScalable(object: WorkloadObject, replicas: number): string | undefined {
   if (object.kind === 'DaemonSet') return 'it runs one replica on every node'
   if (object.kind !== 'Deployment') return 'it is not a long-running service'
+  if (replicas > 1 && membersOf(object).length > 0) return 'it shares its network with other services'
   if (replicas <= 1 || !isOnlyWriter(object)) return undefined
   return 'all replicas would write to the same volume, which destroys a database. If the program can share its files, set deploy.replicas in the compose file'
 }
@@ -288,24 +327,25 @@ export async function scaleServices(
   wanted: ReadonlyMap<string, number>,
   options: LifecycleOptions,
 ): Promise<readonly Failure[]> {
-  const all = await readServices(session)
-  const counts = new Map([...wanted].map(([name, replicas]) => [findService(session, all, name), replicas]))
-  for (const [object, replicas] of counts) {
+  const all = await readDeployed(session)
+  const counts = new Map<WorkloadObject, number>()
+  for (const [name, replicas] of wanted) {
+    const [host = ''] = selectionOf(session, all, [name]).names
+    const object = findService(session, all, host)
     const reason = whyNotScalable(object, replicas)
-    if (reason !== undefined) throw operationRefused.make({ operation: 'scale', service: serviceOf(object), reason })
+    if (reason !== undefined) throw operationRefused.make({ operation: 'scale', service: objectName(name), reason })
+    if (replicas > 0) counts.set(object, replicas)
   }
-  const objects = [...counts.keys()]
-  const stopping = objects.filter((object) => counts.get(object) === 0)
-  if (stopping.length > 0) await stopServices(session, stopping.map(serviceOf), options)
-  const workloads = await inOrder(
-    session,
-    objects.filter((object) => !stopping.includes(object)),
+  const { stopping = [], running = [] } = Object.groupBy(wanted.keys(), (name) =>
+    wanted.get(name) === 0 ? 'stopping' : 'running',
   )
-  if (options.isDryRun === true) return preview(session, workloads, 'scaled')
-  return writeAndWait(
-    session,
-    workloads,
-    (object) => patch(session, object, startPatch(object, counts.get(object))),
-    options,
-  )
+  if (stopping.length > 0) await stopServices(session, stopping, options)
+  const selection = selectionOf(session, all, running)
+  const workloads = await inOrder(session, [...counts.keys()])
+  if (options.isDryRun === true) return preview(session, workloads, 'scaled', selection)
+  const scale = async (object: WorkloadObject): Promise<void> => {
+    await startMembers(session, object, selection.membersIn(object))
+    await patch(session, object, startPatch(object, counts.get(object)))
+  }
+  return writeAndWait(session, workloads, scale, options, selection)
 }

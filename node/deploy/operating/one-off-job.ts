@@ -7,6 +7,7 @@ import { managerLabel, oneOffLabel, serviceLabel, stoppedKey } from '../../objec
 import { keyOf } from '../convert/contents.ts'
 import { templateOf } from '../convert/live.ts'
 import { aloneLabel } from '../convert/placement.ts'
+import { sidecarOf } from '../convert/sidecars/views.ts'
 import { machinePath } from '../convert/storage/machine-paths.ts'
 import type { WorkloadObject } from '../convert/types.ts'
 import { serviceOf } from '../rollout/kinds.ts'
@@ -115,7 +116,7 @@ export function oneOffJob(object: WorkloadObject, oneOff: OneOff): Job {
       ({ ip, hostnames }) => ip !== '127.0.0.1' || hostnames?.includes(service) !== true,
     ),
     nodeSelector: without(pod.nodeSelector, (key) => key === stoppedKey),
-    affinity: affinityOf(pod, service, oneOff.volumes),
+    affinity: affinityOf(pod, sidecarOf(object) ?? service, oneOff.volumes),
     tolerations: tolerationsOf(pod),
   }
   const template = {

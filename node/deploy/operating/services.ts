@@ -1,10 +1,12 @@
 // Finds the services of a deployed project and their Pods. It goes by the cluster alone, not by a compose file.
 import { compareTexts } from '../../../protocol/base/text-order.ts'
 import { pods } from '../../client/resource-types.ts'
+import { podsOfServices } from '../../objects/docker/shared-network.ts'
 import type { ContainerStatus, Pod } from '../../objects/generated/core-v1.ts'
 import { isPodActive, isPodReady } from '../../objects/pods/lifecycle.ts'
 import { oneOffLabel, projectLabel } from '../../objects/pods/projects.ts'
 import { objectName } from '../convert/names.ts'
+import { byService } from '../convert/sidecars/views.ts'
 import type { WorkloadObject } from '../convert/types.ts'
 import { projectOf, serviceOf } from '../rollout/kinds.ts'
 import { readWorkloads } from '../rollout/reading.ts'
@@ -22,10 +24,15 @@ const sortKey = (object: Pod | WorkloadObject): string =>
 const byServiceAndAge = (a: Pod | WorkloadObject, b: Pod | WorkloadObject): number =>
   compareTexts(sortKey(a), sortKey(b))
 
-/** The newest workload of each service, sorted by name. */
-export async function readServices(place: ProjectPlace): Promise<readonly WorkloadObject[]> {
+/** The newest workloads, sorted by name. One may run several services. */
+export async function readDeployed(place: ProjectPlace): Promise<readonly WorkloadObject[]> {
   const own = (await readWorkloads(place)).filter((object) => projectOf(object) === place.project)
   return [...new Map(own.toSorted(byServiceAndAge).map((object) => [serviceOf(object), object])).values()]
+}
+
+/** The newest workload of each service, sorted by name. One that shares a Pod appears as if it had its own. */
+export async function readServices(place: ProjectPlace): Promise<readonly WorkloadObject[]> {
+  return (await readDeployed(place)).flatMap(byService).toSorted(byServiceAndAge)
 }
 
 /** `service` may be spelt as in the compose file. Throws SHOAL_NO_SUCH_SERVICE. */
@@ -48,14 +55,20 @@ export function selectServices(
   return names.length === 0 ? all : [...new Set(names.map((name) => findService(place, all, name)))]
 }
 
-/** The Pods of these services or of all, by service and oldest first. Those of `shoal run` are among them. */
+/**
+ * The Pods of these services or of all, by service and oldest first. Those of `shoal run` are among them. A shared Pod
+ * appears once for each of its services.
+ */
 export async function readPods(
   { client, namespace, project }: ProjectPlace,
   services?: readonly WorkloadObject[],
 ): Promise<readonly Pod[]> {
   const { items } = await client.resource(pods).list({ namespace, labelSelector: `${projectLabel}=${project}` })
   const names = services?.map(serviceOf)
-  return items.filter((pod) => names?.includes(serviceOf(pod)) ?? true).toSorted(byServiceAndAge)
+  return items
+    .flatMap(podsOfServices)
+    .filter((pod) => names?.includes(serviceOf(pod)) ?? true)
+    .toSorted(byServiceAndAge)
 }
 
 /** Whether `shoal run` has made it. */

@@ -1,5 +1,6 @@
 // Reads which images a project runs, and compares its services with what a deployment would make of them.
 import { posix } from 'node:path'
+import { podsOfServices } from '../../objects/docker/shared-network.ts'
 import { completeImageName, repositoryOf } from '../../objects/images/names.ts'
 import { isEqual, valueIn } from '../../objects/access.ts'
 import type { Pod } from '../../objects/generated/core-v1.ts'
@@ -8,6 +9,7 @@ import type { Service } from '../compose/types.ts'
 import { recordedConfig } from '../convert/image-record.ts'
 import { mountsOf, podSpecOf } from '../convert/live.ts'
 import { objectName } from '../convert/names.ts'
+import { byService } from '../convert/sidecars/views.ts'
 import type { ProjectObject, Workload } from '../convert/types.ts'
 import { isWorkload, keyOf, serviceOf } from '../rollout/kinds.ts'
 import type { Session } from '../rollout/session.ts'
@@ -18,6 +20,7 @@ import { type ResolvedImage, withDigest } from './resolver.ts'
 function workloadOf(service: string, live: readonly ProjectObject[]): ProjectObject | undefined {
   const createdAt = ({ metadata }: ProjectObject): string => metadata.creationTimestamp ?? ''
   return live
+    .flatMap(byService)
     .filter((object) => isWorkload(object) && serviceOf(object) === objectName(service))
     .toSorted((a, b) => createdAt(a).localeCompare(createdAt(b)))
     .at(-1)
@@ -50,6 +53,7 @@ export function pinnedImage(
   if (deployed === undefined || isPinOf(deployed.reference, name)) return deployed
   const prefix = `${repositoryOf(completeImageName(name))}@`
   const pulled = pods
+    .flatMap(podsOfServices)
     .filter((pod) => serviceOf(pod) === objectName(service) && pod.spec?.containers[0]?.image === name)
     .map(({ status }) => status?.containerStatuses?.[0]?.imageID ?? '')
     .find((id) => id.startsWith(prefix))
@@ -84,9 +88,10 @@ export function newImageVolumes(
 ): readonly string[] {
   const running = workloadOf(service.name, live)
   if (running === undefined || running.kind === 'Job') return []
-  const declared = recordedConfig(wanted)?.volumes.map((path) => posix.resolve('/', path)) ?? []
+  const own = workloadOf(service.name, [wanted]) ?? wanted
+  const declared = recordedConfig(own)?.volumes.map((path) => posix.resolve('/', path)) ?? []
   const before = new Map(mountsOf(running).map(({ target, volume }) => [target, volume.name]))
-  return mountsOf(wanted)
+  return mountsOf(own)
     .filter(({ target, volume }) => declared.includes(target) && before.get(target) !== volume.name)
     .map(({ target }) => target)
     .filter((target) => !service.mounts.some((mount) => mount.target === target))

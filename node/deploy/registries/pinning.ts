@@ -8,6 +8,7 @@ import type { Pod } from '../../objects/generated/core-v1.ts'
 import type { Project, Service } from '../compose/types.ts'
 import { convert } from '../convert/convert.ts'
 import { imagesOf, pullPolicyOf } from '../convert/images.ts'
+import { hostOf } from '../convert/sidecars/groups.ts'
 import type { ConvertOptions, ProjectObject } from '../convert/types.ts'
 import type { Session } from '../rollout/session.ts'
 import { deployedImage, isPinOf, newImageVolumes, pinnedImage, unchangedServices } from './deployed.ts'
@@ -108,7 +109,7 @@ class Pinning {
     const { workloads } = convert(project, optionsWith(found))
     const newVolumes = found.flatMap((entry) =>
       workloads
-        .filter(({ service }) => service === entry.service.name)
+        .filter(({ service }) => service === hostOf(entry.service))
         .flatMap(({ object }) => newImageVolumes(entry.service, object, this.#live))
         .map((target) => ({ service: entry.service.name, target, isAdded: adopted.includes(entry) })),
     )
@@ -133,8 +134,10 @@ class Pinning {
     const incomplete = selected.map(({ name }) => name).filter(isIncomplete)
     if (pullsAll || incomplete.length === 0) return new Set()
     const { workloads } = convert(project, asDeployed)
-    const candidates = workloads.filter(({ service }) => incomplete.includes(service))
-    return unchangedServices(this.#deps.session, candidates, this.#live)
+    const waiting = selected.filter(({ name }) => incomplete.includes(name))
+    const candidates = workloads.filter(({ service }) => waiting.map(hostOf).includes(service))
+    const unchanged = await unchangedServices(this.#deps.session, candidates, this.#live)
+    return new Set(waiting.filter((service) => unchanged.has(hostOf(service))).map(({ name }) => name))
   }
 
   /** Whether an unchanged service is restarted nevertheless: for a login or a newer image that the user asks for. */

@@ -7,6 +7,7 @@ import type { Project } from '../compose/types.ts'
 import { convert } from '../convert/convert.ts'
 import { networkSettingsAnnotation, type Postponement } from '../convert/docker/network-settings.ts'
 import { objectName } from '../convert/names.ts'
+import { byService } from '../convert/sidecars/views.ts'
 import type { ConvertOptions } from '../convert/types.ts'
 import { serviceOf } from '../rollout/kinds.ts'
 import type { Session } from '../rollout/session.ts'
@@ -17,11 +18,11 @@ type Postponed = ReadonlyMap<string, Postponement>
 const all = (services: Iterable<string>, reason: Postponement): Postponed =>
   new Map([...services].map((name) => [name, reason]))
 
-/** False also for a user who may not list the nodes. */
-async function hasOlderNodes({ client }: Session): Promise<boolean> {
+/** Whether some node does not declare the feature. False also for a user who may not list the nodes. */
+export async function hasOlderNodes({ client }: Pick<Session, 'client'>, feature: string): Promise<boolean> {
   const listed = await client.resource(nodes).list({}).catch(ifOutOfReach(undefined))
   const kubelets = (listed?.items ?? []).filter(({ status }) => status?.nodeInfo !== undefined)
-  return kubelets.some(({ status }) => status?.declaredFeatures?.includes(networkSettingsFeature) !== true)
+  return kubelets.some(({ status }) => status?.declaredFeatures?.includes(feature) !== true)
 }
 
 /** `options` have the images as they are deployed. `isRestarted`: whether the user has asked for a service's restart. */
@@ -32,12 +33,14 @@ export async function postponedServices(
   isRestarted: (service: string) => boolean,
 ): Promise<Postponed> {
   const live = options.live ?? []
-  const applied = live.filter(({ metadata }) => metadata.annotations?.[networkSettingsAnnotation] !== undefined)
+  const applied = live
+    .flatMap(byService)
+    .filter(({ metadata }) => metadata.annotations?.[networkSettingsAnnotation] !== undefined)
   const lacking = project.services
     .map(({ name }) => name)
     .filter((name) => !applied.some((object) => serviceOf(object) === objectName(name)))
   if (lacking.length === 0) return new Map()
-  if (await hasOlderNodes(session)) return all(lacking, 'olderNodes')
+  if (await hasOlderNodes(session, networkSettingsFeature)) return all(lacking, 'olderNodes')
   const candidates = all(
     lacking.filter((name) => !isRestarted(name)),
     'unchanged',

@@ -1,6 +1,7 @@
 // Describes what a deployment would change, for `shoal deploy --diff`. It shows no content of Secrets or files, and no
 // commands or annotations either, since variables from an env file may have gone into those. Pure.
 import { podSpecOf } from '../convert/live.ts'
+import { byService, sidecarOf } from '../convert/sidecars/views.ts'
 import type { ProjectObject } from '../convert/types.ts'
 import { isVolume, keyOf, serviceOf } from './kinds.ts'
 import { contentOf, type Plan } from './plan.ts'
@@ -29,12 +30,17 @@ function leavesOf(value: unknown, path: string): readonly (readonly [string, str
 }
 
 /** The variables and files that a workload gets from the Secrets and ConfigMaps among `all`. */
-function contentsOf(object: ProjectObject, all: readonly ProjectObject[]): Fields {
-  const variables = variablesOf(object, all).filter(({ isSecret }) => isSecret)
-  return new Map([
-    ...variables.map(({ name, value }) => [`variable ${name}`, value] as const),
-    ...filesOf(object, all).map(({ name, mode, value }) => [`file ${name}`, `${mode} ${value}`] as const),
-  ])
+function contentsOf(workload: ProjectObject, all: readonly ProjectObject[]): Fields {
+  return new Map(
+    byService(workload).flatMap((object) => {
+      const owner = sidecarOf(object) === undefined ? '' : ` of ${serviceOf(object)}`
+      const variables = variablesOf(object, all).filter(({ isSecret }) => isSecret)
+      return [
+        ...variables.map(({ name, value }) => [`variable ${name}${owner}`, value] as const),
+        ...filesOf(object, all).map(({ name, mode, value }) => [`file ${name}${owner}`, `${mode} ${value}`] as const),
+      ]
+    }),
+  )
 }
 
 function fieldsOf(stored: unknown, object: ProjectObject, all: readonly ProjectObject[]): Fields {
@@ -46,8 +52,9 @@ function fieldsOf(stored: unknown, object: ProjectObject, all: readonly ProjectO
 
 function fieldLines(before: Fields, after: Fields): readonly string[] {
   const paths = [...new Set([...before.keys(), ...after.keys()])]
+  const secret = new Set(paths.map((path) => path.replace(/ of [^ ]+$/, '')))
   const isHidden = (path: string): boolean =>
-    hiddenPath.test(path) || paths.includes(`variable ${/\.env\[(.*)\]\.value$/.exec(path)?.[1]}`)
+    hiddenPath.test(path) || secret.has(`variable ${/\.env\[(.*)\]\.value$/.exec(path)?.[1]}`)
   return paths.flatMap((path) => {
     const [old, next] = [before.get(path), after.get(path)]
     if (old === next) return []

@@ -17,6 +17,12 @@ export const namespaceIsolated = defineError<{ readonly namespace: string }>({
   remedy: 'Choose another name with --project-name, or delete the clone with `shoal undeploy NAME --volumes`.',
 })
 
+export const sidecarsUnsupported = defineError<{ readonly services: readonly string[] }>({
+  code: 'SHOAL_SIDECARS_UNSUPPORTED',
+  message: ({ services }) => `some nodes cannot keep ${services.join(', ')} in the network of another service`,
+  remedy: 'Upgrade all nodes with `shoal upgrade`, and deploy again. Nothing was changed.',
+})
+
 export const namespaceEnding = defineError<{ readonly namespace: string }>({
   code: 'SHOAL_NAMESPACE_ENDING',
   message: ({ namespace }) => `the project ${namespace} is being deleted`,

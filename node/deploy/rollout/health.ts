@@ -8,8 +8,10 @@ import { isPodReady, podCondition } from '../../objects/pods/lifecycle.ts'
 import { isAwaited } from '../../objects/pods/retention.ts'
 import { byRevision } from '../../objects/pods/revision-numbers.ts'
 import { controllerOf } from '../../objects/pods/owners.ts'
+import { membersOf } from '../convert/sidecars/views.ts'
 import type { WorkloadObject } from '../convert/types.ts'
 import { serviceOf } from './kinds.ts'
+import { hasFailedTask, hasOpenRequests } from './shared-pods.ts'
 
 /** What runs in a namespace. */
 export interface Running {
@@ -22,8 +24,8 @@ export interface Running {
 /** See the head of this file. */
 export interface Health {
   /**
-   * `ready`: every Pod is new and available. Only a Job is ever `completed` or `failed`, and it is `ready` while it
-   * runs.
+   * `ready`: every Pod is new and available. Only a Job is ever `completed`, and it is `ready` while it runs. A Job or
+   * a task in a shared Pod may have `failed`.
    */
   readonly stage: 'pending' | 'started' | 'ready' | 'completed' | 'failed'
   readonly readyPods: number
@@ -120,6 +122,11 @@ const isUnschedulable = (pod: Pod): boolean => podCondition(pod, 'PodScheduled')
 const hasRun = ({ state, restartCount }: ContainerStatus): boolean =>
   restartCount > 0 || (state?.running ?? state?.terminated) !== undefined
 
+function sharedStage(stage: Rollout['stage'], object: WorkloadObject, pods: readonly Pod[]): Rollout['stage'] {
+  if (pods.some(hasFailedTask)) return 'failed'
+  return pods.some((pod) => hasOpenRequests(object, pod)) ? undefined : stage
+}
+
 /** See the head of this file. */
 export function healthOf(object: WorkloadObject, running: Running): Health {
   const rollout = rolloutOf(object, running)
@@ -132,9 +139,12 @@ export function healthOf(object: WorkloadObject, running: Running): Health {
   const placing = pods.some(isUnschedulable) && !isRoomComing ? 'no machine can take it' : undefined
   const waiting = all.flatMap(({ state }) => waitingReasons.get(state?.waiting?.reason) ?? [])
   const isBackingOff = all.some(({ state }) => state?.waiting?.reason === 'CrashLoopBackOff')
-  const hasEnded = object.kind !== 'Job' && containers.some(({ state }) => state?.terminated !== undefined)
+  const isShared = membersOf(object).length > 0
+  // In a shared Pod, containers also end because they are tasks, or on request.
+  const hasEnded = object.kind !== 'Job' && !isShared && containers.some(({ state }) => state?.terminated !== undefined)
+  const stage = isShared ? sharedStage(rollout.stage, object, pods) : rollout.stage
   return {
-    stage: rollout.stage ?? (containers.some(hasRun) ? 'started' : 'pending'),
+    stage: stage ?? (containers.some(hasRun) ? 'started' : 'pending'),
     readyPods: pods.filter(isPodReady).length,
     wantedPods: rollout.wantedPods,
     restarts: Math.max(0, ...all.map(({ restartCount }) => restartCount)),

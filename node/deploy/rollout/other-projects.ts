@@ -17,7 +17,9 @@ export function writersIn(object: ProjectObject, running: readonly Pod[] = []): 
   return mountsOf(object).flatMap(({ service, target, readOnly, volume, subPath, pod }) => {
     const folder = folderOf(volume, subPath)
     if (folder === undefined || readOnly || !holdsData(folder, target)) return []
-    const placed = running.find((each) => each.metadata.namespace === namespace && serviceOf(each) === service)
+    const placed = running.find(
+      (each) => each.metadata.namespace === namespace && serviceOf(each) === serviceOf(object),
+    )
     const machine = pinnedMachine(pod) ?? (object.kind === 'DaemonSet' ? undefined : placed?.spec?.nodeName)
     return [{ namespace, service, image: pod.containers[0]?.image ?? '', folder, target, machine }]
   })

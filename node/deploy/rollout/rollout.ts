@@ -2,6 +2,7 @@
 // done or one has failed. It takes nothing back.
 import type { Dependency } from '../compose/types.ts'
 import { podSpecOf } from '../convert/live.ts'
+import { membersOf } from '../convert/sidecars/views.ts'
 import type { Workload } from '../convert/types.ts'
 import { healthOf, type Running } from './health.ts'
 import { keyOf } from './kinds.ts'
@@ -18,6 +19,8 @@ export interface Step {
   readonly isTolerated: boolean
   /** Whether a Job must end although no other step waits for it. */
   readonly isAwaited?: boolean
+  /** The services that it is about, if not all of its workload. */
+  readonly title?: string | undefined
 }
 
 /** A service that did not make it. */
@@ -144,7 +147,8 @@ class Rollout {
     const words = wordsOf(workload.object, verdict)
     const isUntouched = step.write === undefined && last === undefined && verdict.isDone
     if (words === undefined || words === this.#said.get(service)) return
-    this.#session.say(`${service}: ${isUntouched ? 'unchanged' : words}`)
+    const title = step.title ?? [service, ...membersOf(workload.object)].join(', ')
+    this.#session.say(`${title}: ${isUntouched ? 'unchanged' : words}`)
     this.#said.set(service, words)
   }
 }

@@ -2,6 +2,7 @@
 // a project. Pure.
 import { literal } from '../convert/environment.ts'
 import { podSpecOf } from '../convert/live.ts'
+import { byService } from '../convert/sidecars/views.ts'
 import { wholeFolder } from '../convert/storage/pod-volumes.ts'
 import type { ProjectObject } from '../convert/types.ts'
 import { isSuperseded } from './jobs.ts'
@@ -79,14 +80,17 @@ export function changedSettings(
   after: readonly ProjectObject[],
   all: readonly ProjectObject[],
 ): Readonly<Record<string, readonly string[]>> {
-  const earlier = before.filter((object) => isWorkload(object) && !isSuperseded(object, before))
-  const entries = after.filter(isWorkload).flatMap((object) => {
-    const previous = earlier.find((each) => serviceOf(each) === serviceOf(object))
-    if (previous === undefined) return []
-    const [old, next] = [namedValues(previous, all), namedValues(object, all)]
-    const names = [...new Set([...old.keys(), ...next.keys()])].filter((name) => old.get(name) !== next.get(name))
-    const rest = names.length > maxNames ? [`${names.length - maxNames} more`] : []
-    return names.length === 0 ? [] : [[serviceOf(object), [...names.slice(0, maxNames), ...rest]] as const]
-  })
+  const earlier = before.filter((object) => isWorkload(object) && !isSuperseded(object, before)).flatMap(byService)
+  const entries = after
+    .filter(isWorkload)
+    .flatMap(byService)
+    .flatMap((object) => {
+      const previous = earlier.find((each) => serviceOf(each) === serviceOf(object))
+      if (previous === undefined) return []
+      const [old, next] = [namedValues(previous, all), namedValues(object, all)]
+      const names = [...new Set([...old.keys(), ...next.keys()])].filter((name) => old.get(name) !== next.get(name))
+      const rest = names.length > maxNames ? [`${names.length - maxNames} more`] : []
+      return names.length === 0 ? [] : [[serviceOf(object), [...names.slice(0, maxNames), ...rest]] as const]
+    })
   return Object.fromEntries(entries)
 }

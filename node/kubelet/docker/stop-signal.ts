@@ -1,6 +1,7 @@
 // Stops a container with the signal that its Pod names. The runtime itself sends only the image's STOPSIGNAL.
 import { type Clock, delay } from '../../base/clock.ts'
 import { signalNumber, stopSignalAnnotation } from '../../objects/docker/annotations.ts'
+import { settingsOf } from '../../objects/docker/shared-network.ts'
 import type { Pod } from '../../objects/generated/core-v1.ts'
 import { failureCode } from '../../platform/failures.ts'
 import type { Runtime } from '../runtime/types.ts'
@@ -19,7 +20,7 @@ export function stopSignalOf(pod: Pod, container: string): number | undefined {
   const { containers, runtimeClassName } = specOf(pod)
   // Another runtime may report the process of a virtual machine.
   if (runtimeClassName !== undefined || !containers.some(({ name }) => name === container)) return undefined
-  return signalNumber(pod.metadata.annotations?.[stopSignalAnnotation] ?? '')
+  return signalNumber(settingsOf(pod, 'containers', container).metadata?.annotations?.[stopSignalAnnotation] ?? '')
 }
 
 /** Sends the signal, and waits until the container has ended or `hasTime` is false. False if it could not be sent. */

@@ -8,6 +8,7 @@ import { stringIn } from '../../objects/access.ts'
 import { allPods, encodeEntries, type KubeletEntry, type PodLine } from '../../objects/logs/history.ts'
 import { type LogLine, logTime, mergedByTime, parseLogTime, textLines } from '../../objects/logs/lines.ts'
 import { type HistoryQuery, parseHistoryQuery } from '../../objects/logs/query.ts'
+import { serviceLabel } from '../../objects/pods/projects.ts'
 import { matchesLabels } from '../../objects/selector.ts'
 import { failureCode } from '../../platform/failures.ts'
 import { kubeletRefused } from '../errors.ts'
@@ -43,23 +44,28 @@ const cronJobOf = ({ labels }: PodRecord): string | undefined =>
   /^(.+?)-(\d+|by-hand-\w+)$/.exec(stringIn(labels, 'job-name'))?.[1]
 
 function isWanted(reading: Reading, record: PodRecord, container: string): boolean {
+  // Each service of a shared Pod is found as if it had a Pod of its own.
+  const isService = record.services?.includes(container) === true
+  const labels = isService ? { ...record.labels, [serviceLabel]: container } : record.labels
   return (
     record.namespace === reading.namespace &&
     reading.namespaceUids.includes(record.namespaceUid) &&
     (reading.pod === allPods || reading.pod === record.name) &&
-    container === (reading.container ?? record.firstContainer) &&
+    container === (reading.container ?? (isService ? container : record.firstContainer)) &&
     (reading.cronJob === undefined || reading.cronJob === cronJobOf(record)) &&
-    matchesLabels(reading.selector, record.labels)
+    matchesLabels(reading.selector, labels)
   )
 }
 
 /** Joins the parts into which the runtime splits long lines, and drops lines that are too early. */
 async function* podLines(
   { sinceMs, signal }: Reading,
-  { name: pod, uid }: PodRecord,
+  { name: pod, uid, services }: PodRecord,
+  container: string,
   batches: AsyncIterable<readonly string[]>,
 ): AsyncGenerator<PodLine> {
   const since = logTime(sinceMs)
+  const origin = { pod, uid, ...(services?.includes(container) === true ? { service: container } : {}) }
   const unfinished = new Map<string, PodLine>()
   for await (const batch of batches) {
     signal.throwIfAborted()
@@ -67,7 +73,7 @@ async function* podLines(
       const time = parseLogTime(part?.time ?? '')
       if (part === undefined || time === undefined || time < since) continue
       const start = unfinished.get(part.stream)
-      const line = { time: start?.time ?? time, pod, uid, text: (start?.text ?? '') + part.text }
+      const line = { time: start?.time ?? time, ...origin, text: (start?.text ?? '') + part.text }
       unfinished.delete(part.stream)
       if (part.partial && line.text.length < logLineBytes) unfinished.set(part.stream, line)
       else yield line
@@ -89,7 +95,7 @@ async function* archivedLines(reading: Reading, log: ArchivedLog): AsyncGenerato
     }
     const record = parseRecord(header)
     if (record === undefined) reading.failures.add('its header is damaged')
-    else if (isWanted(reading, record, log.container)) yield* podLines(reading, record, body())
+    else if (isWanted(reading, record, log.container)) yield* podLines(reading, record, log.container, body())
   } finally {
     await batches.return(undefined)
     file.destroy()
@@ -99,7 +105,7 @@ async function* archivedLines(reading: Reading, log: ArchivedLog): AsyncGenerato
 async function* currentLines(reading: Reading, record: PodRecord, logPath: string): AsyncGenerator<PodLine> {
   const log = await InstanceLog.open(logPath)
   try {
-    yield* podLines(reading, record, textLines(log.bytes({ sinceMs: reading.sinceMs })))
+    yield* podLines(reading, record, containerAt(logPath), textLines(log.bytes({ sinceMs: reading.sinceMs })))
   } finally {
     await log.close()
   }

@@ -4,7 +4,8 @@ import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Client } from '../../client/client.ts'
 import { namespaces, pods } from '../../client/resource-types.ts'
-import { objectIn, stringIn } from '../../objects/access.ts'
+import { has, objectIn, stringIn, stringsIn } from '../../objects/access.ts'
+import { sharedNetworkOf } from '../../objects/docker/shared-network.ts'
 import type { Pod } from '../../objects/generated/core-v1.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import { parseObject } from '../../objects/logs/history.ts'
@@ -20,6 +21,8 @@ export interface PodRecord extends PodIdentity {
   /** Pods with the same value share their part of the archive. */
   readonly workload: string
   readonly firstContainer: string
+  /** Only of a Pod that several services share: their containers. */
+  readonly services?: readonly string[]
   readonly labels: JsonObject
 }
 
@@ -39,6 +42,7 @@ export function parseRecord(text: string): PodRecord | undefined {
     namespaceUid: stringIn(fields, 'namespaceUid'),
     workload: stringIn(fields, 'workload'),
     firstContainer: stringIn(fields, 'firstContainer'),
+    ...(has(fields, 'services') ? { services: stringsIn(fields, 'services') } : {}),
     labels: objectIn(fields, 'labels'),
   }
 }
@@ -82,6 +86,7 @@ export async function makeRecord(client: Client, pod: Pod): Promise<PodRecord | 
     namespaceUid,
     workload: workloadOf(pod),
     firstContainer: containers[0]?.name ?? '',
+    ...(sharedNetworkOf(pod) === undefined ? {} : { services: containers.map(({ name }) => name) }),
     labels: pod.metadata.labels ?? {},
   }
 }

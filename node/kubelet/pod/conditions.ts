@@ -2,6 +2,7 @@
 // PodScheduled; those of a resize and of a restart of all containers; and DisruptionTarget on one that it evicts for the sake of
 // others or stops for a shutdown. With Kubernetes' reasons and messages. Pure. Conditions of other types pass through untouched.
 import { timestamp } from '../../base/clock.ts'
+import { isAtRest } from '../../objects/docker/shared-network.ts'
 import type { ContainerStatus, PodCondition } from '../../objects/generated/core-v1.ts'
 import { terminatedByShutdown } from '../../objects/pods/shutdown.ts'
 import type { PodPlan } from './plan.ts'
@@ -43,7 +44,9 @@ function containersReady({ view, phase, containerStatuses, initContainerStatuses
   if (phase === 'Failed') return { type, holds: false, reason: 'PodFailed' }
   // What serves beside the others counts like them (KEP-753).
   const sidecars = new Set(containersOf(view.pod).filter(({ kind }) => kind === 'sidecar').map(({ container }) => container.name))
-  const unready = [...initContainerStatuses.filter((each) => sidecars.has(each.name)), ...containerStatuses].filter((each) => !each.ready).map((each) => each.name)
+  const unready = [...initContainerStatuses.filter((each) => sidecars.has(each.name)), ...containerStatuses]
+    .filter((each) => !each.ready && !isAtRest(view.pod, each))
+    .map((each) => each.name)
   if (unready.length === 0) return { type, holds: true }
   return { type, holds: false, reason: 'ContainersNotReady', message: `containers with unready status: [${unready.join(' ')}]` }
 }

@@ -6,6 +6,7 @@ import type { EventRecorder } from '../../client/event-recorder.ts'
 import { referenceTo } from '../../client/event-recorder.ts'
 import { pods } from '../../client/resource-types.ts'
 import type { Logger } from '../../base/logger.ts'
+import { dependentsOf, ownGraceSeconds } from '../docker/sidecars/turns.ts'
 import { signalAndWait, stopSignalOf } from '../docker/stop-signal.ts'
 import { isRuntimeNotFound } from '../errors.ts'
 import { endpointWithdrawMs, firstRulesMs, unreadLookMs } from '../limits.ts'
@@ -75,7 +76,7 @@ export class Ending {
     if (running[0] !== undefined && view.addresses.length > 0) await this.#withdraw(view.addresses, running[0].id)
     const kinds = new Map(containersOf(view.pod).map((each) => [each.container.name, each]))
     const isSidecar = (each: RuntimeContainerStatus): boolean => kinds.get(each.name)?.kind === 'sidecar'
-    let ended: Promise<unknown> = Promise.all(running.filter((each) => !isSidecar(each)).map((each) => this.endContainer(view, each, kinds.get(each.name))))
+    let ended: Promise<unknown> = this.endInOrder(view, running.filter((each) => !isSidecar(each)))
     // Sidecars end in the reverse order of their start, but their hooks run at once (KEP-753).
     const order = [...kinds.keys()]
     const sidecars = running.filter(isSidecar).sort((a, b) => order.indexOf(b.name) - order.indexOf(a.name))
@@ -86,13 +87,29 @@ export class Ending {
     await ended
   }
 
+  /** Ends these containers together, except that in a shared Pod each outlasts those that depend on it. */
+  async endInOrder(view: PodView, containers: readonly RuntimeContainerStatus[]): Promise<void> {
+    const targets = containersOf(view.pod)
+    const ends = new Map<RuntimeContainerStatus, Promise<void>>()
+    const end = (container: RuntimeContainerStatus): Promise<void> => {
+      const target = targets.find((each) => each.container.name === container.name)
+      const dependents = dependentsOf(view.pod, container.name)
+      const before = containers.filter(({ name }) => dependents.includes(name))
+      const own = (): Promise<void> => this.endContainer(view, container, target)
+      const ending = ends.get(container) ?? (before.length === 0 ? own() : Promise.all(before.map(end)).then(own))
+      ends.set(container, ending)
+      return ending
+    }
+    await Promise.all(containers.map(end))
+  }
+
   /** Ends containers of a Pod that goes on, all at once and without their hooks. Rejects with runtimeError. */
   async kill(view: PodView, containers: readonly RuntimeContainerStatus[]): Promise<void> {
     await Promise.all(containers.map((each) => this.endContainer(view, each, undefined, `Stopping container ${each.name}: all containers restart`)))
   }
 
-  #remainingSeconds(): number {
-    return Math.max(leastGraceSeconds, Math.ceil((this.#deadlineMs - this.#deps.clock.bootMs()) / 1000))
+  #remainingSeconds(deadlineMs = this.#deadlineMs): number {
+    return Math.max(leastGraceSeconds, Math.ceil((deadlineMs - this.#deps.clock.bootMs()) / 1000))
   }
 
   #atMost(ms: number): number {
@@ -142,9 +159,11 @@ export class Ending {
     try {
       const signal = stopSignalOf(view.pod, container.name)
       const earliestKillMs = this.#deps.clock.bootMs() + leastGraceSeconds * 1000
-      const hasTime = (): boolean => this.#deps.clock.bootMs() < Math.max(this.#deadlineMs, earliestKillMs)
+      const ownMs = this.#deps.clock.bootMs() + (ownGraceSeconds(view.pod, container.name) ?? Infinity) * 1000
+      const deadlineMs = (): number => Math.min(this.#deadlineMs, ownMs)
+      const hasTime = (): boolean => this.#deps.clock.bootMs() < Math.max(deadlineMs(), earliestKillMs)
       const hadItsTime = signal !== undefined && await signalAndWait(this.#deps, container.id, signal, hasTime)
-      await this.#deps.runtime.stopContainer(container.id, hadItsTime ? 0 : this.#remainingSeconds())
+      await this.#deps.runtime.stopContainer(container.id, hadItsTime ? 0 : this.#remainingSeconds(deadlineMs()))
     } catch (error) {
       if (!isRuntimeNotFound(error)) throw error
     } finally {

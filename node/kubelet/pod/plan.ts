@@ -1,6 +1,7 @@
 // What to do next for one Pod: a function of its spec and of what the runtime has (Kubernetes documentation, Pod
 // Lifecycle; KEP-753 for sidecars). It decides and does nothing; the worker carries its actions out in order and asks again.
 import { terminatedByShutdown } from '../../objects/pods/shutdown.ts'
+import { askedGraceSeconds, isAskedToEnd, needsNewNetwork, sidecarIn, waitOf, wasAskedToEnd } from '../docker/sidecars/turns.ts'
 import { evictionGraceSeconds } from '../limits.ts'
 import { ranLong, restartDelayMs } from '../back-off.ts'
 import { containersOf, newestContainer, nothingRuns, readySandbox, specOf } from '../view.ts'
@@ -18,6 +19,12 @@ export type PodAction =
   | { readonly kind: 'startContainer'; readonly target: NamedContainer; readonly attempt: number; readonly round?: number }
   /** End these containers at once, without their hooks, so that all start anew. */
   | { readonly kind: 'killContainers'; readonly containers: readonly RuntimeContainerStatus[] }
+  /** End these containers, each after those that depend on it. They start again even if they end with success. */
+  | {
+      readonly kind: 'endContainers'
+      readonly containers: readonly RuntimeContainerStatus[]
+      readonly graceSeconds: number | undefined
+    }
   /** End one container. With `restarts` it starts again even if it ends with success. */
   | { readonly kind: 'stopContainer'; readonly target: NamedContainer; readonly id: string; readonly restarts: boolean; readonly reason: string; readonly message: string }
 
@@ -75,6 +82,11 @@ class Planner {
       this.#replaceSandbox()
       return this.#result(undefined)
     }
+    if (needsNewNetwork(this.#view)) {
+      this.#renewNetwork()
+      return this.#result(undefined)
+    }
+    this.#endAsAsked()
     const targets = containersOf(this.#view.pod)
     // Who looks for the reason why a Pod does not get through its init containers cannot wait for them.
     for (const target of targets) if (target.kind === 'ephemeral') this.#keepRunning(target)
@@ -170,6 +182,31 @@ class Planner {
     this.#actions.push({ kind: 'createSandbox', attempt: newest === undefined ? 0 : newest.attempt + 1 })
   }
 
+  /** The others end first, and the sidecar's back-off holds for all of them. */
+  #renewNetwork(): void {
+    this.#initialized = true
+    const { containers, pod } = this.#view
+    const running = containers.filter(({ state }) => state === 'running')
+    const graceSeconds = specOf(pod).terminationGracePeriodSeconds
+    const [target, ...others] = containersOf(pod).filter(({ kind }) => kind === 'app')
+    for (const { container } of others) {
+      const wait = waitOf(this.#view, container.name)
+      const isDone = this.#endedForGood({ kind: 'app', container }) !== undefined
+      if (wait !== undefined && !isDone) this.#waiting.set(container.name, wait)
+    }
+    const ended = sidecarIn(this.#view)
+    if (running.length > 0) this.#actions.push({ kind: 'endContainers', containers: running, graceSeconds })
+    else if (target === undefined || ended === undefined || this.#hasBackedOff(target, ended)) this.#replaceSandbox()
+  }
+
+  /** `shoal stop` and `shoal restart` may name single containers of a shared Pod. */
+  #endAsAsked(): void {
+    const { containers, pod } = this.#view
+    const asked = containers.filter((each) => each.state === 'running' && isAskedToEnd(pod, each))
+    if (asked.length === 0) return
+    this.#actions.push({ kind: 'endContainers', containers: asked, graceSeconds: askedGraceSeconds(pod, asked) })
+  }
+
   /** Whether every init container is done and every sidecar has started. */
   #initContainers(): boolean {
     const all = containersOf(this.#view.pod)
@@ -208,7 +245,9 @@ class Planner {
       // An end in an older sandbox counts as well: what has succeeded once does not run again in the next one.
       const ended = current ?? (target.kind === 'sidecar' ? undefined : this.#newest(name))
       if (ended?.state === 'exited' && !this.#startsAgain(target, ended)) return false
-      this.#start(target, current)
+      const wait = target.kind === 'app' ? waitOf(this.#view, name) : undefined
+      if (wait === undefined) this.#start(target, current)
+      else this.#waiting.set(name, wait)
       return false
     }
     const health = this.#view.health.get(current.id)
@@ -247,6 +286,7 @@ class Planner {
 
   /** A container that ran long enough starts at once, as does one of another image or size: the crashes are forgotten. */
   #delayMs({ container }: NamedContainer, ended: RuntimeContainerStatus): number {
+    if (wasAskedToEnd(this.#view, ended)) return 0
     return isMadeOfOther(ended.annotations, this.#view.pod, container) || ranLong(ended) ? 0 : delayOf(this.#view, container.name)
   }
 

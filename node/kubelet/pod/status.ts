@@ -1,6 +1,7 @@
 // The status of a Pod as the API shows it, computed from what the runtime has (Kubernetes documentation, Pod Lifecycle).
 // Pure; the status manager sends it. Conditions of other writers are kept as they are.
 import { timestamp } from '../../base/clock.ts'
+import { sharedNetworkOf } from '../../objects/docker/shared-network.ts'
 import type { ContainerState, ContainerStateTerminated, ContainerStatus, Pod, PodStatus } from '../../objects/generated/core-v1.ts'
 import { isPodTerminal } from '../../objects/pods/lifecycle.ts'
 import { containerSizeStatus, podSizeStatus } from '../resize/status.ts'
@@ -107,7 +108,9 @@ function phaseOf(view: PodView, context: StatusContext, apps: readonly Container
   if (context.plan.end !== undefined) return nothingRuns(view) ? context.plan.end.phase : old ?? 'Pending'
   if (!context.plan.initialized) return 'Pending'
   const begun = (each: ContainerStatus): boolean => each.state?.running !== undefined || each.state?.terminated !== undefined || each.lastState?.terminated !== undefined
-  return apps.every(begun) ? 'Running' : 'Pending'
+  // Services that share a Pod may wait for each other, or be stopped, while others serve.
+  const awaited = sharedNetworkOf(view.pod) === undefined ? apps : apps.slice(0, 1)
+  return awaited.every(begun) ? 'Running' : 'Pending'
 }
 
 function addressesOf(view: PodView, context: StatusContext): readonly string[] {

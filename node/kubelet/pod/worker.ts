@@ -2,18 +2,17 @@
 // woken too often or too late changes only when something happens, never what. It keeps nothing that a new one, after a
 // restart of the daemon, could not find again in the runtime.
 import { retryWaitMs } from '../../base/back-off.ts'
-import type { Clock, Timer } from '../../base/clock.ts'
+import type { Timer } from '../../base/clock.ts'
 import { reportIfUnexpected } from '../../base/exceptions.ts'
-import type { Logger } from '../../base/logger.ts'
-import type { Metrics } from '../../base/metrics.ts'
-import type { Client } from '../../client/client.ts'
 import { referenceTo } from '../../client/event-recorder.ts'
 import { versionOf } from '../../client/object-cache.ts'
 import { pods } from '../../client/resource-types.ts'
 import { isEqual } from '../../objects/access.ts'
+import { requestAnnotations } from '../../objects/docker/shared-network.ts'
 import type { Pod } from '../../objects/generated/core-v1.ts'
 import { isPodTerminal, podCondition } from '../../objects/pods/lifecycle.ts'
 import { controllerOf } from '../../objects/pods/owners.ts'
+import { mayTunnel } from '../docker/sidecars/turns.ts'
 import { volumeFailed } from '../errors.ts'
 import { replacementReportMs, resyncMs, syncBackOffFirstMs, syncBackOffMostMs } from '../limits.ts'
 import { tieOf } from '../../objects/pods/tie.ts'
@@ -21,55 +20,31 @@ import { evictions } from '../metrics.ts'
 import { oneByOne } from '../one-by-one.ts'
 import { probeAttempt } from '../probes/handlers.ts'
 import { probedContainers } from '../probes/probed.ts'
-import { Prober, type ProberDeps } from '../probes/prober.ts'
-import { Resizer, type ResizerDeps } from '../resize/resizer.ts'
-import type { UniqueGuard } from '../unique/guard.ts'
-import type { Volumes } from '../volumes/volumes.ts'
-import type { Devices } from '../devices/devices.ts'
-import type { Admitter } from './admitter.ts'
+import { Prober } from '../probes/prober.ts'
+import { Resizer } from '../resize/resizer.ts'
 import { Attempts } from './attempts.ts'
 import { tellBackOffs, tellProbeFailure } from './container-events.ts'
 import { PodCounts } from './counts.ts'
 import { Crashes } from './crashes.ts'
 import { deletePodObject } from './deletion.ts'
-import { Ending, type EndingDeps, endOf, withoutNetwork } from './ending.ts'
-import type { LocalReporter } from './local-reporter.ts'
+import { Ending, endOf, withoutNetwork } from './ending.ts'
 import { Observer } from './observe.ts'
 import { passedOver } from './passed-over.ts'
 import { evictedReason, heldPlan, planPod, type PodAction, type PodPlan, replacesContainer } from './plan.ts'
-import { Remains, type RemainsDeps } from './remains.ts'
-import { type SandboxDeps, startSandbox } from './sandbox-start.ts'
+import { Remains } from './remains.ts'
+import { startSandbox } from './sandbox-start.ts'
 import { ShutdownNote } from './shutdown-note.ts'
 import { shutdownOf, shuttingDown, type StoppablePod } from './shutdown.ts'
-import type { Starter } from './starter.ts'
-import { StatusWriter, type StatusWriterDeps } from './status-writer.ts'
+import { StatusWriter } from './status-writer.ts'
 import { podStatus } from './status.ts'
 import { terminationMessage } from './termination-message.ts'
 import { PodTimes } from './times.ts'
+import type { WorkerDeps } from './worker-deps.ts'
+import type { TunnelGuard } from '../docker/sidecars/tunnel-guard.ts'
 import { identityOf, newestContainer, nothingRuns, readySandbox, runtimeSummary, specOf } from '../view.ts'
 import type { Eviction, PodView, Refusal, Shutdown } from '../view.ts'
 
-export interface WorkerDeps extends EndingDeps, Pick<StatusWriterDeps, 'lease'>, Omit<ResizerDeps, keyof EndingDeps | 'restart' | 'onResized'>, Pick<RemainsDeps, 'userRanges'>, Pick<SandboxDeps, 'startSlot' | 'networkReady'> {
-  readonly client: Client
-  readonly clock: Clock
-  readonly logger: Logger
-  readonly metrics: Metrics
-  readonly starter: Starter
-  readonly volumes: Volumes
-  readonly devices: Pick<Devices, 'free' | 'prepare' | 'release' | 'reported'>
-  readonly admitter: Pick<Admitter, 'decide' | 'overrule'>
-  readonly hostAddresses: () => readonly string[]
-  /** Keeps what must be unique from starting without leave. */
-  readonly guard: Pick<UniqueGuard, 'held' | 'claim'>
-  /** While it is, nothing starts. */
-  readonly isShuttingDown: () => boolean
-  readonly localReporter?: LocalReporter
-  readonly whenReachable?: (pod: Pod, addresses: readonly string[]) => Promise<void>
-  readonly closedPorts?: ProberDeps['closedPorts']
-  readonly longestBackOffMs: number
-  /** The Pod has ended and nothing of it is left. */
-  readonly onGone: (podUid: string) => void
-}
+export type { WorkerDeps }
 
 const defaultGraceSeconds = 30
 
@@ -111,6 +86,7 @@ export class PodWorker implements StoppablePod {
   #shutdown: Shutdown | undefined
   /** It serves on though it is deleted. */
   #lingers = false
+  #tunnelGuard: TunnelGuard | undefined
 
   constructor(deps: WorkerDeps, pod: Pod) {
     this.#deps = deps
@@ -166,6 +142,8 @@ export class PodWorker implements StoppablePod {
     if (pod.metadata.deletionTimestamp !== undefined) this.#noStarts.abort()
     // What failed may have been mended with the change.
     if (!isEqual(before.spec, pod.spec) || !isEqual(tieOf(before), tieOf(pod))) return this.retryNow()
+    if (requestAnnotations.some((key) => before.metadata.annotations?.[key] !== pod.metadata.annotations?.[key]))
+      return this.wake()
     const hasGates = (specOf(pod).readinessGates ?? []).length > 0
     // Who adopts it may want it guarded.
     const isAdopted = controllerOf(before.metadata)?.uid !== controllerOf(pod.metadata)?.uid
@@ -308,7 +286,8 @@ export class PodWorker implements StoppablePod {
       this.#wakeIn(Math.min(resyncMs, waitMs))
       return
     }
-    const view = refused === undefined ? await this.#resizer.reconcile(found) : { ...found, refused }
+    const admitted = refused === undefined ? await this.#resizer.reconcile(found) : { ...found, refused }
+    const view = mayTunnel(admitted.pod) ? await this.#withTunnel(admitted) : admitted
     const plan = held === undefined ? planPod(view) : heldPlan(view, held)
     this.#report(view, plan)
     const acted = await this.#act(view, plan)
@@ -325,7 +304,12 @@ export class PodWorker implements StoppablePod {
     await this.#refreshVolumes(view, plan)
     const dueMs = [...this.#attempts.retriesOf(plan), this.#resizer.retryAtMs ?? Infinity].map((atMs) => atMs - this.#deps.clock.bootMs())
     if (plan.wakeAtMs !== undefined) dueMs.push(plan.wakeAtMs - this.#deps.clock.wallMs())
-    this.#wakeIn(Math.min(resyncMs, ...dueMs))
+    this.#wakeIn(Math.min(resyncMs, view.tunnel?.againMs ?? Infinity, ...dueMs))
+  }
+
+  async #withTunnel(view: PodView): Promise<PodView> {
+    this.#tunnelGuard ??= new (await import('../docker/sidecars/tunnel-guard.ts')).TunnelGuard(this.#deps)
+    return { ...view, tunnel: await this.#tunnelGuard.look(view) }
   }
 
   async #look(): Promise<PodView> {
@@ -396,6 +380,10 @@ export class PodWorker implements StoppablePod {
         return this.#createSandbox(view, plan, action.attempt)
       case 'killContainers':
         await this.#endWithin(0, (ending) => ending.kill(view, action.containers))
+        return true
+      case 'endContainers':
+        for (const { id } of action.containers) this.#restarts.add(id)
+        await this.#endWithin(action.graceSeconds, (ending) => ending.endInOrder(view, action.containers))
         return true
       case 'stopContainer':
         await this.#stopContainer(view, action)

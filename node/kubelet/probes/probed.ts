@@ -1,5 +1,6 @@
 // Which containers of a Pod are probed, and how. Pure.
 import { readyAfterMsOf } from '../../objects/docker/annotations.ts'
+import { settingsOf } from '../../objects/docker/shared-network.ts'
 import type { Container, Pod, Probe } from '../../objects/generated/core-v1.ts'
 import { isPodReady } from '../../objects/pods/lifecycle.ts'
 import type { RuntimeContainerStatus } from '../runtime/types.ts'
@@ -46,11 +47,11 @@ export function probedContainers(
 ): ReadonlyMap<string, Probed> {
   const specs = new Map(containersOf(pod).map(({ container }) => [container.name, container]))
   const probed = new Map<string, Probed>()
-  const readyAfterMs = readyAfterMsOf(pod)
   for (const each of containers) {
     const spec = specs.get(each.name)
     if (spec === undefined || each.state !== 'running' || each.sandboxId !== sandboxId) continue
     const container = hasLiteralProbes(each.annotations) ? spec : withExpandedProbes(spec)
+    const readyAfterMs = readyAfterMsOf(settingsOf(pod, 'containers', each.name))
     probed.set(each.id, { container, startedMs: each.startedMs, readyAfterMs, ...verdictsOf(pod, each.id) })
   }
   return probed

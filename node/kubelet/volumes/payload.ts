@@ -2,6 +2,7 @@
 // documentation, Volumes; Projected Volumes). Pure: the objects and tokens are handed in, writing is the atomic writer's.
 import { posix } from 'node:path'
 import { isPrivateMode, privateFilesOwner } from '../../objects/docker/annotations.ts'
+import { settingsOf } from '../../objects/docker/shared-network.ts'
 import type { ConfigMap, Container, DownwardAPIVolumeFile, KeyToPath, Pod, Secret, Volume, VolumeProjection } from '../../objects/generated/core-v1.ts'
 import { volumeFailed } from '../errors.ts'
 import { fieldText, resourceText } from '../spec/downward.ts'
@@ -101,11 +102,13 @@ export function plainPath(volume: string, path: string): string {
 }
 
 /** The volume's files. Throws volumeFailed for what is missing and not optional, and for paths that are not inside it. */
-export const volumePayload = (pod: Pod, volume: Volume, sources: PayloadSources): Payload =>
-  new Map([...filesAsNamed(pod, volume, sources)].map(([path, file]) => [plainPath(volume.name, path), withOwner(file, pod)]))
+export const volumePayload = (pod: Pod, volume: Volume, sources: PayloadSources): Payload => {
+  const user = privateFilesOwner(settingsOf(pod, 'volumes', volume.name))
+  const files = [...filesAsNamed(pod, volume, sources)]
+  return new Map(files.map(([path, file]) => [plainPath(volume.name, path), withOwner(file, user)]))
+}
 
-function withOwner(file: VolumeFile, pod: Pod): VolumeFile {
-  const user = privateFilesOwner(pod)
+function withOwner(file: VolumeFile, user: number | undefined): VolumeFile {
   return user !== undefined && isPrivateMode(file.mode) ? { user, ...file } : file
 }
 

@@ -40,6 +40,8 @@ const chunkLength = 64 * 1024
 export interface PodLine extends LogLine {
   readonly pod: string
   readonly uid: string
+  /** Only in a Pod that several services share: the one that wrote it. */
+  readonly service?: string
 }
 
 /** A line as the API server sends it. The server adds the origin itself, so a node cannot forge it. */

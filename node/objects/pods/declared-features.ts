@@ -10,6 +10,8 @@ export const declaredFeatures = {
   restartAllContainers: 'RestartAllContainersOnContainerExits',
   podResize: 'InPlacePodLevelResourcesVerticalScaling',
   initContainerResize: 'InPlacePodVerticalScalingInitContainers',
+  /** Shoal's own: it orders the services of a shared Pod, and guards their tunnel. */
+  sharedNetwork: 'DockerSharedNetwork',
 } as const
 
 /** What a Node must declare for the Pod to be placed on it. */

@@ -15,6 +15,10 @@ export const oneOffLabel = 'shoal.dev/one-off'
 export const stoppedKey = 'shoal.dev/stopped'
 /** On the Pods of a service with `depends_on.restart`: a hash of the Pod templates of those dependencies. */
 export const restartsWithAnnotation = 'shoal.dev/restarts-with'
+/** On a Pod whose containers are services that share a network: what ../docker/shared-network.ts reads. */
+export const sharedNetworkAnnotation = 'shoal.dev/shared-network'
+/** On such a Pod and its Deployment: the containers that are not to run, separated by commas. */
+export const stoppedContainersAnnotation = 'shoal.dev/stopped-containers'
 /** On the Pods in a network that projects share: the start of a label that ends with the network's name. */
 export const sharedNetworkPrefix = 'network.shoal.dev/'
 
@@ -40,7 +44,8 @@ export function isAttachedOneOff({ metadata, spec }: Pod): boolean {
 
 /** Whether the Service is the backend of a project's Ingress. Unlike the Ingress, it is written before any Pod. */
 export function servesHost(service: Service): boolean {
-  return isOfProject(service) && (service.spec?.ports ?? []).some(({ targetPort }) => targetPort === webPortName)
+  const ports = service.spec?.ports ?? []
+  return isOfProject(service) && ports.some(({ name, targetPort }) => [name, targetPort].includes(webPortName))
 }
 
 /** Whether one more Pod of the Deployment may run, on another Node. */

@@ -304,6 +304,9 @@ function waitingCause(looked: Looked, { reason = '', message }: Waits): Cause | 
     events,
   } = looked
   if (reason === 'CrashLoopBackOff') return crashOf(looked, lastState?.terminated)
+  if (reason === 'Stopped') return note('pod-starting', `Container ${name} is stopped`, message)
+  if (reason === 'WaitingForService')
+    return quoting(waiting('pod-starting', `Container ${name} has not started`), message)
   if (reason === 'RestartingAllContainers')
     return waiting('pod-starting', 'All its containers are being restarted by a restart rule')
   if (imageReasons.has(reason)) {

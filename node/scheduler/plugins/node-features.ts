@@ -2,13 +2,15 @@
 // its owner would make it again and again. Source: Kubernetes concepts, Node Declared Features; API reference,
 // NodeStatus.
 import type { Node, NodeRuntimeHandlerFeatures, PodSpec } from '../../objects/generated/core-v1.ts'
-import { featuresToRun } from '../../objects/pods/declared-features.ts'
+import type { ObjectMeta } from '../../objects/generated/meta-v1.ts'
+import { declaredFeatures, featuresToRun } from '../../objects/pods/declared-features.ts'
 import { ownRejections } from '../../objects/pods/placing-remedies.ts'
+import { sharedNetworkAnnotation } from '../../objects/pods/projects.ts'
 import type { Plugin } from '../types.ts'
 
 /** Something that not every node can do. */
 interface Feature {
-  readonly isWanted: (spec: PodSpec) => boolean
+  readonly isWanted: (spec: PodSpec, metadata: ObjectMeta) => boolean
   readonly isOffered: (node: Node, spec: PodSpec) => boolean
   readonly reason: string
 }
@@ -49,15 +51,20 @@ const features: readonly Feature[] = [
     isOffered: (node, spec) => featuresToRun(spec).every((name) => declares(name)(node)),
     reason: "node(s) didn't match Pod's required features",
   },
+  {
+    isWanted: (_, { annotations }) => annotations?.[sharedNetworkAnnotation] !== undefined,
+    isOffered: declares(declaredFeatures.sharedNetwork),
+    reason: "node(s) didn't match Pod's required features",
+  },
 ]
 
 /** The plugin. */
 export const nodeFeatures: Plugin = {
   name: 'NodeDeclaredFeatures',
   weight: 0,
-  prepare: ({ spec }) => {
+  prepare: ({ metadata, spec }) => {
     if (spec === undefined) return {}
-    const wanted = features.filter(({ isWanted }) => isWanted(spec))
+    const wanted = features.filter(({ isWanted }) => isWanted(spec, metadata))
     if (wanted.length === 0) return {}
     return {
       filter:

@@ -6,6 +6,7 @@ import type { Field } from '../field.ts'
 import { portRange } from '../spellings.ts'
 import type { Allowed, ExposedPort, Port, Protocol, Service, Site } from '../types.ts'
 import { declared, type Reading } from './reading.ts'
+import { namesContainer } from './shared-network.ts'
 import { uniqueFields } from './storage.ts'
 import { siteOptions } from '../../../ingress/model/ingress/site-options.ts'
 
@@ -114,10 +115,10 @@ function siteOf(field: Field): Site | undefined {
 function modeOf(field: Field, { findings }: Reading): Service['networkMode'] {
   const mode = field.text() ?? 'bridge'
   if (mode === 'host' || mode === 'none') return mode
-  if (mode !== 'bridge' && mode !== 'default') {
+  if (mode !== 'bridge' && mode !== 'default' && !namesContainer(mode)) {
     findings.refuse(
       field.origin,
-      'each service has a network stack of its own, so its traffic would not take the way that this asks for',
+      'must be host, none, bridge or service:NAME; to join a network, list it under `networks`',
     )
   }
   return undefined

@@ -8,6 +8,7 @@ import { readDeploy } from './deploy.ts'
 import { readNetworking } from './network.ts'
 import { readCommand, readEnvironment, readHealthcheck, readHook, readLabels } from './process.ts'
 import { declared, type Reading } from './reading.ts'
+import { inNetworkOf, networkLender } from './shared-network.ts'
 import { readGrants, readMounts } from './storage.ts'
 
 /** How long Docker waits between SIGTERM and SIGKILL. */
@@ -96,8 +97,14 @@ function referencesIn(list: Field): readonly Reference[] {
   })
 }
 
-function dependenciesOf(field: Field, active: ReadonlyMap<string, Field>, reading: Reading): readonly Dependency[] {
-  const implied = [...referencesIn(field.get('links')), ...referencesIn(field.get('volumes_from'))].map(
+function dependenciesOf(
+  field: Field,
+  lender: string | undefined,
+  active: ReadonlyMap<string, Field>,
+  reading: Reading,
+): readonly Dependency[] {
+  const network = lender === undefined ? [] : [{ field: field.get('network_mode'), service: lender }]
+  const implied = [...referencesIn(field.get('links')), ...referencesIn(field.get('volumes_from')), ...network].map(
     ({ field: entry, service }) => ({ entry, service, condition: 'service_started' as const, required: true }),
   )
   const written = field
@@ -161,23 +168,30 @@ function withBorrowed(
 }
 
 /** The active services, each after those that it depends on. */
-export function readServices(active: ReadonlyMap<string, Field>, reading: Reading): readonly Service[] {
+export function readServices(
+  active: ReadonlyMap<string, Field>,
+  project: string,
+  reading: Reading,
+): readonly Service[] {
   const links = [...active.values()].flatMap((field) => referencesIn(field.get('links')))
   const services = new Map<string, Service>()
+  const networkLenders = new Map<string, string>()
   for (const [name, field] of active) {
     const service = readService(name, field, reading)
+    const lender = networkLender(field, active, project, reading)
+    if (lender !== undefined) networkLenders.set(name, lender)
     const linked = links.flatMap((link) => (link.service === name ? (link.suffix ?? []) : []))
     services.set(name, {
       ...service,
       aliases: [...service.aliases, ...linked],
-      dependsOn: dependenciesOf(field, active, reading),
+      dependsOn: dependenciesOf(field, lender, active, reading),
     })
   }
   const complete = new Map<string, Service>()
   for (const service of inOrder(services, active)) {
     const lenders = active.get(service.name)?.get('volumes_from')
     complete.set(service.name, {
-      ...service,
+      ...inNetworkOf(service, complete.get(networkLenders.get(service.name) ?? '')),
       mounts: withBorrowed(service, lenders === undefined ? [] : referencesIn(lenders), complete),
     })
   }

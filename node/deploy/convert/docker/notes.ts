@@ -3,6 +3,7 @@
 import type { Finding, Origin, Service } from '../../compose/types.ts'
 import type { Converting } from '../converting.ts'
 import { objectName } from '../names.ts'
+import { tunnelOf } from '../sidecars/merging.ts'
 import type { Storage } from '../storage/mounts.ts'
 import { serviceLabel } from '../types.ts'
 import { permissionNote } from './files.ts'
@@ -31,7 +32,14 @@ function processNotes({ service, isJob }: Planned): readonly Note[] {
 
 function networkNotes({ service, isJob }: Planned, { project }: Converting): readonly Note[] {
   const { replicas = 1, endpointMode } = service.deploy
+  const sidecar = project.services.find(({ name }) => name === service.sidecar)
+  const asksNode = sidecar !== undefined && tunnelOf(sidecar) !== undefined && sidecar.dnsServers.length === 0
   return [
+    [sidecar && service.at('network_mode'), 'a change to one service replaces all containers that share its network'],
+    [
+      asksNode && service.at('network_mode'),
+      `the node looks up names outside any tunnel, unless ${sidecar?.name} has \`dns\` or brings a DNS server`,
+    ],
     [
       replicas > 1 && endpointMode === 'vip' && !isJob && service.at('deploy', 'replicas'),
       'the name resolves to one address for all replicas; `deploy.endpoint_mode: dnsrr` gives one for each',

@@ -16,7 +16,7 @@ import { projectLabel, serviceLabel } from '../types.ts'
 import { type Exposure, isCutOff, isLoopback, portNameOf, webPortName } from './exposure.ts'
 
 /** Name servers are Pods in other clusters. */
-const toNameServers: NetworkPolicyEgressRule = {
+export const toNameServers: NetworkPolicyEgressRule = {
   to: [{ namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': 'kube-system' } } }],
   ports: [
     { protocol: 'UDP', port: 53 },
@@ -73,7 +73,7 @@ function openPorts(service: Service, exposure: Exposure, kind: 'limited' | 'unli
     return (hasHost && name === webPortName) || names.includes(name)
   })
   // The Pods of an earlier revision may have the port behind the host under another number, or under another name.
-  const byName = hasHost ? [{ protocol: 'TCP', port: webPortName }] : []
+  const byName = hasHost && service.sidecar === undefined ? [{ protocol: 'TCP', port: webPortName }] : []
   return [...byName, ...isOpen.map(({ protocol, target }) => ({ protocol: protocol.toUpperCase(), port: target }))]
 }
 

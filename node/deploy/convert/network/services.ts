@@ -11,6 +11,7 @@ import type { ExposedPort, Port, Service } from '../../compose/types.ts'
 import type { Converting } from '../converting.ts'
 import { generatedNames, mentionedWords } from '../mentions.ts'
 import { objectName } from '../names.ts'
+import { sharesPod } from '../sidecars/groups.ts'
 import type { PublishedPort, ServedHost } from '../types.ts'
 import { ingressAnnotations, siteAnnotations, sourceRanges } from './allow.ts'
 import { type Exposure, webPortName } from './exposure.ts'
@@ -42,10 +43,10 @@ function addService(
     ...converting.metadata(name, service, marks.annotations),
     labels: { ...converting.labels(service), ...marks.labels },
   }
-  converting.add(
-    { apiVersion: 'v1', kind: 'Service', metadata, spec: { selector: converting.selector(service), ...spec } },
-    service.at(),
-  )
+  // One unhealthy service must not cut off the others in its Pod.
+  const publishNotReadyAddresses = sharesPod(service, converting) || undefined
+  const common = { selector: converting.selector(service), publishNotReadyAddresses }
+  converting.add({ apiVersion: 'v1', kind: 'Service', metadata, spec: { ...common, ...spec } }, service.at())
 }
 
 /**
@@ -99,13 +100,9 @@ function addNames(
 /** The Ingress has a Service of its own, which finds the port of each Pod by its name. */
 function addIngress(service: Service, { hosts, paths, port }: WebSite, converting: Converting): readonly ServedHost[] {
   const backend = `${objectName(service.name)}-${webPortName}`
-  addService(
-    backend,
-    service,
-    {},
-    { ports: [{ name: webPortName, protocol: 'TCP', port, targetPort: webPortName }] },
-    converting,
-  )
+  // In a shared Pod that name is the sidecar's.
+  const targetPort = service.sidecar === undefined ? webPortName : port
+  addService(backend, service, {}, { ports: [{ name: webPortName, protocol: 'TCP', port, targetPort }] }, converting)
   const annotations = { ...service.site?.annotations, ...ingressAnnotations(service.allow) }
   const metadata = converting.metadata(objectName(service.name), service, annotations)
   const target = { service: { name: backend, port: { name: webPortName } } }

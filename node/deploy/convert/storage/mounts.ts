@@ -171,7 +171,7 @@ export function planStorage(converting: Converting): ReadonlyMap<string, Storage
  * The services that share claims with one, also by way of others; itself among them. A claim lies on one machine, so
  * all of them do.
  */
-export function sharingWith(name: string, storage: ReadonlyMap<string, Storage>): readonly string[] {
+export function sharingWith(name: string, storage: ReadonlyMap<string, Pick<Storage, 'claims'>>): readonly string[] {
   const group = new Set([name])
   for (const member of group) {
     const own = storage.get(member)?.claims ?? []

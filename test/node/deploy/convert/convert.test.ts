@@ -234,7 +234,7 @@ services:
       ],
     )
     refuses(
-      'services:\n  a:\n    image: a\n    security_opt: [seccomp=./own.json]\n    network_mode: service:vpn',
+      'services:\n  a:\n    image: a\n    security_opt: [seccomp=./own.json]\n    network_mode: container:vpn',
       /compose.yaml:4: .*less confined.*\n.*compose.yaml:5: /,
     )
   })

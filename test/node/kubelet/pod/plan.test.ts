@@ -14,6 +14,7 @@ const brief = (view: PodView): readonly string[] => planPod(view).actions.map((a
     case 'createSandbox': return `sandbox ${action.attempt}`
     case 'startContainer': return `start ${action.target.container.name} ${action.attempt}`
     case 'killContainers': return `kill ${action.containers.length}`
+    case 'endContainers': return `end ${action.containers.length}`
     case 'stopContainer': return `end ${action.target.container.name}: ${action.reason}`
   }
 })
