@@ -52,6 +52,7 @@ import { type ExamineNetwork, survivorRoutes } from './survivor-routes.ts'
 import { trustRoutes } from './trust-routes.ts'
 import { volumeContentRoutes } from './volumes/volume-content-routes.ts'
 import { claimsAt, volumeRoutes } from './volumes/volume-routes.ts'
+import { dockerHandlers } from './volumes/docker-routes.ts'
 import { copyRoutes } from './volumes/copy-routes.ts'
 import { replacingRoutes } from './volumes/replacing-routes.ts'
 import { deletedVolumeRoutes } from './volumes/deleted-routes.ts'
@@ -165,6 +166,7 @@ export function memberRoutes(parts: MemberParts): ControlRoutes {
     }),
     ...volumeRoutes(parts),
     ...volumeContentRoutes(parts),
+    ...dockerHandlers(parts.access),
     ...copyRoutes(parts),
     ...replacingRoutes(parts),
     ...deletedVolumeRoutes(parts),

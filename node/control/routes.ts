@@ -48,6 +48,7 @@ import {
   textsByName,
   withDefault,
 } from './fields.ts'
+import { dockerRoutes } from './volumes/docker-declarations.ts'
 import { historyRoutes } from './history/declarations.ts'
 import { bytes, route, value } from './route.ts'
 
@@ -300,6 +301,7 @@ export const controlRoutes = {
     destroys: 'the writes that the node accepted apart from the recovered cluster',
   }),
   ...historyRoutes,
+  ...dockerRoutes,
 
   // Backups.
   backup: route('POST', '/backup', {

@@ -29,6 +29,7 @@ export type KubeletDeed =
   | 'keepImage'
   | 'sendPackage'
   | 'volumeContent'
+  | 'dockerData'
   | 'volumeCopies'
   | 'command'
 
@@ -73,6 +74,7 @@ const deeds: { readonly [deed in KubeletDeed]: Row } = {
   heldImages: { peer: true, witness: false, guest: false },
   keepImage: { peer: true, witness: false, guest: false },
   volumeContent: forUsers,
+  dockerData: forUsers,
   // The holder keeps a guest to the repositories of its own volumes (node/copies/holding/guest-rights.ts).
   volumeCopies: { peer: true, witness: false, guest: true },
   // Every machine takes part in upgrades.

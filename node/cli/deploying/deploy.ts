@@ -8,6 +8,7 @@ import { podSpecOf } from '../../deploy/convert/live.ts'
 import { selectServices, withDependencies, withFollowed } from '../../deploy/convert/selection.ts'
 import { importsIn } from '../../deploy/convert/storage/imports.ts'
 import type { Conversion, ConvertOptions, ProjectObject } from '../../deploy/convert/types.ts'
+import type { DataCopies } from '../../deploy/data/types.ts'
 import { examineDatabases, refuseCertainHarm } from '../../deploy/databases/checking.ts'
 import { databaseFindings } from '../../deploy/databases/findings.ts'
 import { recorder } from '../../deploy/history/recording.ts'
@@ -16,6 +17,7 @@ import { findBuilders, namesRemoteDocker } from '../../deploy/images/builder.ts'
 import { checkAnnotations, lostAnnotations } from '../../deploy/rollout/annotations.ts'
 import { deploy, type Deployed, type DeployOptions, previewDeployment } from '../../deploy/rollout/deploy.ts'
 import { servicesUnwell } from '../../deploy/rollout/errors.ts'
+import { unfilledClaims } from '../../deploy/rollout/importing.ts'
 import { hostsOf, isWorkload, keyOf, pathsOf, serviceOf } from '../../deploy/rollout/kinds.ts'
 import { checkHosts, readOtherWriters, writersIn } from '../../deploy/rollout/other-projects.ts'
 import { readOwn } from '../../deploy/rollout/ownership.ts'
@@ -36,6 +38,7 @@ import { concernsOf, mayGoOn } from './concerns.ts'
 import { type Connection, withConnection } from './connection.ts'
 import { databaseConcern, dataConcerns } from './data-concerns.ts'
 import { readEntrances } from './entrances.ts'
+import { chooseCopies, type Moving, previewCopies } from './existing-data.ts'
 import type { DeployFlags } from './flags.ts'
 import { guessedPortNotes } from './guessed-ports.ts'
 import { checkHostsStay, hostFlagsIn, hostFlagsText, withHostFlags } from './host-flags.ts'
@@ -97,7 +100,8 @@ async function optionsAfter(
 ): Promise<ConvertOptions> {
   // External volumes are not among the project's objects.
   const { items } = await client.resource(persistentVolumeClaims).list({ namespace })
-  const claims = new Set(items.map(({ metadata }) => metadata.name ?? ''))
+  const unfilled = new Set(unfilledClaims(live).map(({ metadata }) => metadata.name))
+  const claims = new Set(items.map(({ metadata }) => metadata.name ?? '')).difference(unfilled)
   const fronts = live.filter((object) => pathsOf(object).includes('/'))
   const served = new Map(fronts.flatMap((object) => hostsOf(object).map((host) => [host, serviceOf(object)])))
   const last = flags.host === undefined ? hostFlagsIn(live) : undefined
@@ -121,8 +125,9 @@ async function otherWritersOf(
   return writers
 }
 
-async function printDiff({ context }: Run, connection: Connection, conversion: Conversion): Promise<number> {
-  const lines = await previewDeployment(conversion, connection)
+async function printDiff(moving: Moving): Promise<number> {
+  const { context, connection, conversion } = moving
+  const lines = [...(await previewDeployment(conversion, connection)), ...(await previewCopies(moving))]
   for (const line of lines) context.out(line)
   connection.say(lines.length === 0 ? `${conversion.namespace} is up to date` : 'nothing was changed')
   return 0
@@ -135,7 +140,7 @@ function keepsData(object: ProjectObject): boolean {
 }
 
 async function rollOutAndReport(
-  { context, services, remarks, deploying }: Run,
+  { context, services, remarks, deploying, data }: Run & { readonly data: DataCopies },
   connection: Connection,
   conversion: Conversion,
   live: readonly ProjectObject[],
@@ -143,7 +148,7 @@ async function rollOutAndReport(
 ): Promise<number> {
   const { client, say } = connection
   const { namespace } = conversion
-  const deps = { ...deployDeps(context, connection, signal), history: recorder(conversion, remarks) }
+  const deps = { ...deployDeps(context, connection, signal), history: recorder(conversion, remarks), data }
   const deployed = await deploy(conversion, deps, deploying)
   await fixAllow(context, client, namespace)
   const entrances = await readEntrances(connection, conversion, live, signal)
@@ -205,7 +210,7 @@ async function deployTo(run: Run, connection: Connection, draft: Conversion): Pr
   const { source: last } = await readRecord({ client, namespace })
   const concerns = concernsOf({ ...run, draft, conversion: unbuilt, live, last, source: run.remarks.source })
   if (!(await mayGoOn(context, flags, concerns, 'deploy', namespace))) return 1
-  if (isDiff && live.length === 0) return printDiff(run, connection, unbuilt)
+  if (isDiff && live.length === 0) return printDiff({ ...run, connection, converting, conversion: unbuilt })
   if (flags.backup === true && !isDiff)
     await (await import('../backups/running.ts')).backUpFirst(context, flags, live.some(keepsData))
   if (flags.email !== undefined && !isDiff) await ensureAccount(context, client, flags)
@@ -224,9 +229,12 @@ async function deployTo(run: Run, connection: Connection, draft: Conversion): Pr
     const unfinished = await readUnfinished({ client, namespace })
     const aboutData = [...dataConcerns(conversion, live, unfinished), ...findings.map(databaseConcern)]
     if (!(await mayGoOn(context, flags, aboutData, 'deploy', namespace))) return 1
-    if (isDiff) return printDiff(run, connection, conversion)
+    const moving = { ...run, connection, converting, conversion }
+    if (isDiff) return printDiff(moving)
+    const data = await chooseCopies(moving)
+    if (data === undefined) return 1
     const remarks = recordedRemarks(run, conversion, live, last)
-    return rollOutAndReport({ ...run, remarks }, connection, conversion, live, signal)
+    return rollOutAndReport({ ...run, remarks, data }, connection, conversion, live, signal)
   })
 }
 

@@ -62,6 +62,8 @@ export const deployFlags = [
   ['--backup', 'run the backup policy first, and deploy only if that backup succeeds'],
   ['--no-rollback', 'do not roll back if the deployment fails'],
   databaseFlag,
+  ['--copy-docker-volumes', "copy the project's Docker volumes on the nodes into its new volumes, without asking"],
+  ['--no-copy-docker-volumes', 'start new volumes without the data that Docker has of the project'],
   ['--verbose', 'show the build output'],
   [
     '--yes',

@@ -95,12 +95,7 @@ function readFolder(root: string): Bound | string {
     const stats = statOf(whole)
     // A link that leads out of the folder leads nowhere in a container either.
     if (stats === undefined || !isWithin(realpathSync(whole), root)) continue
-    if (stats.isDirectory())
-      waiting.push(
-        ...readdirSync(whole)
-          .sort()
-          .map((name) => `${path}/${name}`),
-      )
+    if (stats.isDirectory()) for (const name of readdirSync(whole).sort()) waiting.push(`${path}/${name}`)
     if (!stats.isFile()) continue
     sizeBytes += stats.size
     if (sizeBytes > maxBoundBytes) return 'is larger than 1 MiB'

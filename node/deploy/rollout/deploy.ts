@@ -6,6 +6,8 @@ import { messageOf } from '../../base/errors.ts'
 import type { Client } from '../../client/client.ts'
 import { isMachineClaim } from '../../objects/volumes/host-folders.ts'
 import type { Conversion, ProjectObject, Workload } from '../convert/types.ts'
+import { copyData, createPending, planCopies, type PlannedCopy } from '../data/copying.ts'
+import type { DataCopies } from '../data/types.ts'
 import { diffLines } from './diff.ts'
 import { clusterSilent, deployFailed, deployInterrupted, lockLost } from './errors.ts'
 import { goBack } from './going-back.ts'
@@ -46,6 +48,8 @@ export interface DeployDeps {
   /** Ends the deployment as a failure does. */
   readonly signal: AbortSignal
   readonly history?: Recorder
+  /** The existing data with which new volumes begin. */
+  readonly data?: DataCopies
 }
 
 /** What the user has chosen. */
@@ -72,6 +76,7 @@ interface Prepared {
   readonly rehearsed: ReadonlyMap<string, unknown>
   readonly plan: Plan
   readonly imports: readonly PlannedImport[]
+  readonly copies: readonly PlannedCopy[]
   readonly earlier: readonly Earlier[]
   /** Whether what runs is the result of a deployment that has worked. */
   readonly hasWorkedOut: boolean
@@ -89,7 +94,7 @@ export async function previewDeployment(conversion: Conversion, deps: SessionDep
   return [...diffLines(plan, live, rehearsed), ...copies]
 }
 
-async function prepare(session: Session, conversion: Conversion): Promise<Prepared> {
+async function prepare(session: Session, conversion: Conversion, data: DataCopies | undefined): Promise<Prepared> {
   const wanted = conversion.objects.filter(({ kind }) => kind !== 'Namespace')
   const live = await readOwn(session, conversion)
   const rehearsed = await rehearseAll(session, wanted)
@@ -97,6 +102,7 @@ async function prepare(session: Session, conversion: Conversion): Promise<Prepar
   const staying = live.filter((object) => !leftovers.includes(object))
   const changes = planDeployment({ wanted, live: staying, rehearsed, inactive: conversion.inactive })
   const imports = planImports(conversion, live)
+  const copies = planCopies(data, wanted, staying)
   const obstacles = new Set([...leftovers, ...changes.obstacles, ...imports.flatMap(({ users }) => users)])
   const plan = { ...changes, obstacles: [...obstacles] }
   const running = await readRunning(session)
@@ -106,9 +112,9 @@ async function prepare(session: Session, conversion: Conversion): Promise<Prepar
   const isWhole = leftovers.length === 0 && !lacksSuccessor(unfinished, live)
   const hasWorkedOut = isWhole && touched.every((object) => isWell(healthOf(object, running)))
   if (!hasWorkedOut) session.say('the last deployment was not finished; this one takes its place')
-  const writes = [...plan.writes, ...imports.map(({ job }) => job)]
+  const writes = [...plan.writes, ...[...imports, ...copies].map(({ job }) => job)]
   const earlier = earlierOf({ ...plan, writes }, live, hasWorkedOut ? [] : unfinished)
-  return { live, running, rehearsed, plan, imports, earlier, hasWorkedOut }
+  return { live, running, rehearsed, plan, imports, copies, earlier, hasWorkedOut }
 }
 
 /** Throws SHOAL_SUCCESSOR_BLOCKED if the plan would stop a service for a Pod that cannot start. */
@@ -162,7 +168,7 @@ function stepsOf(session: Session, { workloads }: Conversion, { running, plan, e
 /** Routes come last, so that they never lead to what does not run yet. */
 async function goForward(
   session: Session,
-  { plan, imports }: Prepared,
+  { plan, imports, copies }: Prepared,
   steps: readonly Step[],
   timeoutMs: number | undefined,
 ): Promise<RolloutResult> {
@@ -175,7 +181,13 @@ async function goForward(
     const fatal = await importFolder(session, planned)
     if (fatal !== undefined) return { fatal, tolerated: [] }
   }
+  for (const planned of copies) await createPending(session, planned)
   for (const object of foundations) await apply(session, object)
+  // Only now do the Services tell the scheduler where the project belongs.
+  for (const planned of copies) {
+    const fatal = await copyData(session, planned)
+    if (fatal !== undefined) return { fatal, tolerated: [] }
+  }
   const result = await rollOut(session, steps, timeoutMs)
   if (result.fatal !== undefined) return result
   for (const object of routes) await apply(session, object)
@@ -213,7 +225,7 @@ export async function deployUnderLock(
   options: DeployOptions,
 ): Promise<Deployed> {
   const session = interruptible(steady, deps.signal)
-  const prepared = await prepare(session, conversion)
+  const prepared = await prepare(session, conversion, deps.data)
   await preflight(session, conversion, prepared, options.timeoutMs)
   const { live, plan, earlier } = prepared
   const hasChanged =

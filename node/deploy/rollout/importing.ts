@@ -21,7 +21,7 @@ import type { Session } from './session.ts'
 import { apply, remove } from './writing.ts'
 
 /** The service's own image may have no shell. Any version of this one will do, and `shoal up` brings it along. */
-const copyImage = 'docker.io/library/busybox:latest'
+export const copyImage = 'docker.io/library/busybox:latest'
 
 /**
  * Takes the folder's name for messages, and `known` if the Job surely runs on the machine that has the data. A node
@@ -52,7 +52,8 @@ export interface PlannedImport {
   readonly users: readonly ProjectObject[]
 }
 
-const jobNameOf = (claim: string): string => `shoal-import-${claim}`
+/** Also the value of its `serviceLabel`. */
+export const jobNameOf = (claim: string): string => `shoal-import-${claim}`
 
 /** The claims whose copy is under way or has failed. */
 export function unfilledClaims(live: readonly ProjectObject[]): readonly ProjectObject[] {

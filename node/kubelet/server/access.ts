@@ -78,12 +78,12 @@ const subresources: { readonly [kind in KubeletRequest['kind']]: readonly string
   metrics: ['metrics'], containerMetrics: ['metrics'], healthMetrics: ['metrics'], probeMetrics: ['metrics'], resourceMetrics: ['metrics'], statsSummary: ['stats'], statsPast: ['stats'], pods: ['pods', 'proxy'], healthz: ['healthz', 'proxy'],
   containerLogs: ['proxy'], exec: ['proxy'], attach: ['proxy'], portForward: ['proxy'], endpointOut: ['proxy'], loadImage: ['proxy'], sendImage: ['proxy'], sendPackage: ['proxy'], volumeContent: ['proxy'],
   sendImagePart: ['proxy'], heldImages: ['proxy'], keepImage: ['proxy'], volumeCopies: ['proxy'], command: ['proxy'],
-  ingressTraffic: ['proxy'],
+  ingressTraffic: ['proxy'], dockerData: ['proxy'],
   runningPods: ['pods', 'proxy'], logHistory: ['proxy'],
 }
 
 /** They reach programs in containers, or the data of volumes. Such a request may be a GET, and who may read a node may not do that. */
-const streams: readonly KubeletRequest['kind'][] = ['exec', 'attach', 'portForward', 'volumeContent']
+const streams: readonly KubeletRequest['kind'][] = ['exec', 'attach', 'portForward', 'volumeContent', 'dockerData']
 
 /** What somebody must be allowed to do for this request. */
 export const attributesOf = (method: string, kind: KubeletRequest['kind']): NodeAttributes =>

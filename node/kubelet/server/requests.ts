@@ -22,6 +22,8 @@ export type KubeletRequest =
   | { readonly kind: 'keepImage'; readonly image: string; readonly from: string | undefined }
   | { readonly kind: 'sendPackage'; readonly hash: string }
   | { readonly kind: 'volumeContent'; readonly volume: string; readonly revertSteps?: number }
+  /** What Docker has of a project, or the measure of one folder. */
+  | { readonly kind: 'dockerData'; readonly query: URLSearchParams }
   | { readonly kind: 'volumeCopies'; readonly holder: string; readonly path: string }
   /** What a follower's control socket was asked: path and query. */
   | { readonly kind: 'command'; readonly target: string }
@@ -94,6 +96,7 @@ export function parseRequest(url: string, nowMs: number): KubeletRequest | undef
   if (pathname === '/shoal/image-copy') return { kind: 'keepImage', image: query.get('name') ?? '', from: query.get('from') ?? undefined }
   if (pathname === '/shoal/volume') return { kind: 'volumeContent', volume: query.get('name') ?? '' }
   if (pathname === '/shoal/volume-revert') return { kind: 'volumeContent', volume: query.get('name') ?? '', revertSteps: wholeNumber(query.get('steps')) ?? 0 }
+  if (pathname === '/shoal/docker') return { kind: 'dockerData', query }
   if (pathname === '/shoal/package') return { kind: 'sendPackage', hash: query.get('hash') ?? '' }
   if (first === 'shoal' && rest[0] === 'copies' && rest[1] !== undefined) return { kind: 'volumeCopies', holder: rest[1], path: rest.slice(2).join('/') }
   if (pathname === '/shoal/command') return { kind: 'command', target: query.get('target') ?? '/' }

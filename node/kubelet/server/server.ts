@@ -256,6 +256,9 @@ export class KubeletServer {
         await pipeline(archive, response)
         return
       }
+      case 'dockerData':
+        json(await (await import('../docker/survey.ts')).answerAboutDocker(asked.query))
+        return
       case 'command':
         // No role gives a user all that the command can do.
         if (!isMachine(certificateOf(request).subject)) throw kubeletRefused.make({ httpStatus: 403, reason: 'Forbidden (only followers can forward commands)' })

@@ -4,12 +4,14 @@
 import { basename, relative } from 'node:path'
 import { required } from '../../../../protocol/base/assert.ts'
 import { isWithin } from '../../compose/disk.ts'
-import type { Bound, Mount, ProjectFile, Service } from '../../compose/types.ts'
+import type { Bound, Mount, Project, ProjectFile, Service } from '../../compose/types.ts'
 import { isConfidential, isPrivateKey } from '../contents.ts'
-import type { Converting } from '../converting.ts'
-import { mountsOf } from '../live.ts'
+import { Converting } from '../converting.ts'
+import { mountsOf, podSpecOf } from '../live.ts'
 import { objectName } from '../names.ts'
+import type { ConvertOptions, ProjectObject } from '../types.ts'
 import { addClaim } from './claims.ts'
+import { dataFromAnnotation } from './imports.ts'
 import type { Mounting } from './types.ts'
 
 const dataName = /(data|^db|database|storage|uploads?|media|backups?|logs?|state|cache|letsencrypt|wp-content)$/i
@@ -41,10 +43,10 @@ const isSourceOf = (path: string, { build }: Service): boolean => build !== unde
 /** Whether the mount only covers what the Dockerfile has copied there, to see changes while developing. */
 function coversCopy({ target }: Mount, path: string, bound: Bound, service: Service): boolean {
   const isLargePart = bound.kind === 'large' && service.build !== undefined && isWithin(path, service.build.context)
-  const isCopied = service.copiedTo.some(
+  const isInImage = service.copiedTo.some(
     (folder) => isWithin(folder, target) || (folder !== '/' && isWithin(target, folder)),
   )
-  return isCopied && (isSourceOf(path, service) || isLargePart)
+  return isInImage && (isSourceOf(path, service) || isLargePart)
 }
 
 /** Whether the running service has files of the project at the mount's target. */
@@ -117,37 +119,92 @@ function filesAdvice(root: string, converting: Converting): string {
   return `add :ro to its mount in ${names} to send the files with every deployment`
 }
 
-/** A mount of `path`, which is `root` or lies in it. */
-function dataMounting(mount: Mount, path: string, root: string, converting: Converting): Mounting {
-  const { findings } = converting
-  const claim = claimOf(root, converting)
+/**
+ * Whether the files are more than an init container can put in place. That takes a few, as a checkout has them, and
+ * lets every user write to them.
+ */
+function needsCopy(root: string, converting: Converting): boolean {
   const bound = boundAt(root, converting)
-  const files = filesAt(root, converting)
+  if (bound.kind !== 'file' && bound.kind !== 'folder') return bound.kind !== 'missing'
+  const isOrdinary = ({ local, mode }: ProjectFile): boolean =>
+    local?.owner === converting.project.owner && (mode & 0o004) !== 0
+  return bound.hasLinksOrEmptyFolders === true || !bound.files.every(isOrdinary)
+}
+
+/** Whether the deployment copies the data, or has done so. A deployed service keeps its init container. */
+function isCopied(root: string, converting: Converting): boolean {
+  const { live } = converting.options
+  if (live === undefined) return false
+  if (!hasClaim(root, converting)) return needsCopy(root, converting)
+  const claim = claimOf(root, converting)
+  const isFilled = live.some((object) => podSpecOf(object)?.volumes?.some(({ name }) => name === `${claim}-files`))
+  const hasMark = ({ metadata: { name, annotations = {} } }: ProjectObject): boolean =>
+    name === claim && dataFromAnnotation in annotations
+  return !isFilled && live.some(hasMark)
+}
+
+/** The data path whose volume holds `path`, if any. `data` are the `dataPaths`. */
+function rootOf(path: string, data: readonly string[], converting: Converting): string | undefined {
+  const roots = data.filter((each) => isWithin(path, each))
+  return roots.findLast((each) => hasClaim(each, converting)) ?? roots[0]
+}
+
+/** A path of the project that is a volume in the cluster. */
+export interface LocalData {
+  readonly claim: string
+  /** As the project names it. */
+  readonly title: string
+  readonly path: string
+  readonly isFile: boolean
+  /** How its files get into a new volume. */
+  readonly way: 'copy' | 'init container' | 'nothing'
+}
+
+/** The project's data paths that have a volume of their own. */
+export function dataFolders(project: Project, options: ConvertOptions): readonly LocalData[] {
+  const converting = new Converting(project, options)
+  const data = dataPaths(converting)
+  const wayOf = (path: string): LocalData['way'] => {
+    if (needsCopy(path, converting)) return 'copy'
+    return filesAt(path, converting).length > 0 ? 'init container' : 'nothing'
+  }
+  return data
+    .filter((path) => rootOf(path, data, converting) === path)
+    .map((path) => {
+      const names = { claim: claimOf(path, converting), title: shown(path, converting), path }
+      return { ...names, isFile: isFile(boundAt(path, converting)), way: wayOf(path) }
+    })
+}
+
+/** What the user must know about a path that becomes a volume, if anything. */
+function dataWarning(mount: Mount, path: string, root: string, converting: Converting): string | undefined {
+  const claim = claimOf(root, converting)
   const name = shown(path, converting)
-  addClaim(claim, shown(root, converting), mount.at(), converting)
-  const isLeftBehind = 'reason' in bound && !hasClaim(root, converting) && path === root
-  if (isLeftBehind && mount.isData === undefined) {
-    const remedy = 'To start without it, use a named volume; `shoal volume restore` fills that from an archive'
-    findings.refuse(mount.at(), `${name} holds data that cannot be sent along: it ${bound.reason}. ${remedy}`)
-  } else if (isLeftBehind) {
-    findings.warn(
-      mount.at(),
-      `the volume ${claim} starts empty: ${name} ${bound.reason}. \`shoal volume restore\` fills it from an archive`,
-    )
-  } else if (mount.isData === undefined && hasClaim(root, converting) && (files.length > 0 || bound.kind === 'large')) {
+  const hasFiles = filesAt(root, converting).length > 0
+  const isLarge = 'reason' in boundAt(root, converting)
+  const isNew = !hasClaim(root, converting)
+  if (isNew && isLarge && converting.options.live === undefined)
+    return `only \`shoal deploy\` copies ${name}; with kubectl the volume ${claim} starts empty`
+  if (mount.isData !== undefined) return undefined
+  if (!isNew && (hasFiles || isLarge)) {
     const kept = 'the volume is then unmounted, and keeps its data'
     const remedy = `${filesAdvice(root, converting)} (${kept}), or \`x-shoal: { data: true }\` if it is data`
-    findings.warn(
-      mount.at(),
-      `${name} is the volume ${claim}, so changes to the local files are not deployed; ${remedy}`,
-    )
-  } else if (mount.isData === undefined) {
-    const start =
-      files.length > 0
-        ? 'gets the local files only while it is empty; add :ro to send them with every deployment'
-        : 'is not in step with the local folder'
-    findings.warn(mount.at(), `${name} becomes the volume ${claim} in the cluster, which ${start}`)
+    return `${name} is the volume ${claim}, so changes to the local files are not deployed; ${remedy}`
   }
+  const fact = `${name} becomes the volume ${claim} in the cluster`
+  if (!hasFiles && !isLarge) return `${fact}, which is not in step with the local folder`
+  const when = isCopied(root, converting) ? 'once' : 'while it is empty'
+  return `${fact}, which gets the local files only ${when}; add :ro to send them with every deployment`
+}
+
+/** A mount of `path`, which is `root` or lies in it. */
+function dataMounting(mount: Mount, path: string, root: string, converting: Converting): Mounting {
+  const claim = claimOf(root, converting)
+  const bound = boundAt(root, converting)
+  const files = isCopied(root, converting) ? [] : filesAt(root, converting)
+  addClaim(claim, shown(root, converting), mount.at(), converting)
+  const warning = dataWarning(mount, path, root, converting)
+  if (warning !== undefined) converting.findings.warn(mount.at(), warning)
   return {
     origin: mount.at(),
     target: mount.target,
@@ -205,8 +262,7 @@ export function bindMounting(
   if (bound.kind === 'missing' && !mount.createHostPath) findings.refuse(mount.at(), `there is no ${name}`)
   // Files of the project that only lie in a data folder are still sent with every deployment.
   const isShared = data.includes(path) || (bound.kind !== 'large' && filesAt(path, converting).length === 0)
-  const roots = isShared ? data.filter((each) => isWithin(path, each)) : []
-  const root = roots.findLast((each) => hasClaim(each, converting)) ?? roots[0]
+  const root = isShared ? rootOf(path, data, converting) : undefined
   if (root !== undefined) return dataMounting(mount, path, root, converting)
   checkStillThere(mount, bound, service, converting)
   if (coversCopy(mount, path, bound, service)) {

@@ -12,7 +12,11 @@ import { machineClaim, machinePath } from './machine-paths.ts'
 
 /** On a claim: the folder of the machine from which it gets its first data. */
 export const importFromAnnotation = 'shoal.dev/import-from'
-/** On such a claim until the copy is complete. No service mounts it meanwhile. */
+/** On a claim that began with the project's local data or with Docker's: where that was, as `HOST:PATH`. */
+export const dataFromAnnotation = 'shoal.dev/data-from'
+/** Beside it: when that data had last changed before it was copied, in milliseconds by its own host's clock. */
+export const dataChangedAnnotation = 'shoal.dev/data-changed'
+/** On a claim of either kind until the copy is complete. No service mounts it meanwhile. */
 export const importPendingAnnotation = 'shoal.dev/import-pending'
 
 /** A folder, and the claim that takes its place. */

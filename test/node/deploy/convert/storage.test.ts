@@ -235,7 +235,7 @@ volumes: { x:, y: }`)
       claimAt(mounting('{ type: bind, source: x, target: /x, x-shoal: { data: true } }', { 'x/file': 'a' }), '/x'),
       'folder-x',
     )
-    refuses(() => mounting('"./data:/data"', { 'data/file': large }), /.\/data holds data that cannot be sent along/)
+    equal(claimAt(mounting('"./data:/data"', { 'data/file': large }), '/data'), 'folder-data')
   })
 
   it('keeps a bound file in its claim when the local one is no longer empty', () => {
@@ -244,14 +244,14 @@ volumes: { x:, y: }`)
     equal(claimAt(mounting(bind, { 'acme.json': '{}' }, { claims }), '/acme.json'), 'folder-acme-json')
   })
 
-  it('says that a folder which is declared to be data starts without its large files', () => {
+  it('says that manifests lack the large files of a data folder', () => {
     const warnings = (...claims: readonly string[]): readonly string[] =>
       mounting(
         '{ type: bind, source: x, target: /x, x-shoal: { data: true } }',
         { 'x/file': large },
         { claims: new Set(claims) },
       ).warnings
-    match(warnings().join(), /folder-x starts empty: .\/x is larger than 1 MiB/)
+    match(warnings().join(), /only `shoal deploy` copies .\/x; with kubectl the volume folder-x starts empty/)
     deepEqual(warnings('folder-x'), [])
   })
 
