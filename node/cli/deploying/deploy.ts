@@ -33,7 +33,7 @@ import { fixAllow } from './fixed-allow.ts'
 import type { CliContext } from '../verb.ts'
 import { adviceText, fetchAdvice } from '../why/advice.ts'
 import { addressesOf, notesOf } from './addresses.ts'
-import { comeBackWarnings, isOlderCluster, lacksDockerDefaults } from './checks.ts'
+import { checkSidecars, comeBackWarnings, isOlderCluster, lacksDockerDefaults } from './checks.ts'
 import { concernsOf, mayGoOn } from './concerns.ts'
 import { type Connection, withConnection } from './connection.ts'
 import { databaseConcern, dataConcerns } from './data-concerns.ts'
@@ -203,6 +203,7 @@ async function deployTo(run: Run, connection: Connection, draft: Conversion): Pr
   for (const warning of await comeBackWarnings(client, unbuilt)) context.err(warning)
   if (selected !== undefined && flags.host !== undefined) checkHostsStay(whole, selected, live)
   await checkHosts(connection, unbuilt)
+  await checkSidecars(client, unbuilt)
   checkAnnotations(unbuilt, live)
   checkWriters(whole, unbuilt, live)
   const checksDatabases = flags.databaseCheck !== false && !isDiff
