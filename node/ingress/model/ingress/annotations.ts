@@ -4,6 +4,7 @@
 import type { Ingress, IngressClass } from '../../../objects/generated/networking-v1.ts'
 import { isAdopted, servingClass, usualTimeoutAnnotation } from '../../../objects/services/ingress-class.ts'
 import { location, ownSecret, readBasicAuth, readExternalAuth, readLimits } from './guards.ts'
+import { middlewaresAnnotation, middlewaresFormat } from './middlewares.ts'
 import type {
   Affinity,
   BackendEncryption,
@@ -142,8 +143,11 @@ const allowlists = ['allowlist-source-range', 'whitelist-source-range']
 
 function readRequest(values: Values): RequestSettings {
   const [allowed, olderAllowed] = allowlists.map((name) => values.guarding(name, addresses))
+  const middlewares = values.foreign(middlewaresAnnotation, middlewaresFormat)
   return {
+    middlewares,
     allowed: allowed ?? olderAllowed,
+    alsoAllowed: middlewares?.allowlists?.map((list) => addresses.read(list) ?? []),
     denied: values.guarding('denylist-source-range', addresses),
     satisfiesAny: values.optional('satisfy', oneOf('all', 'any')) === 'any' || undefined,
     limits: readLimits(values),
@@ -182,9 +186,12 @@ function readSettings(values: Values, namespace: string): IngressSettings {
     connectMs: millisecondsOf(values.optional('proxy-connect-timeout', seconds) || undefined),
     sendMs: millisecondsOf(values.optional('proxy-send-timeout', seconds)),
   }
-  const readsRequests = [settings.basicAuth, settings.externalAuth, settings.request.limits].some(
-    (guard) => guard !== undefined,
-  )
+  const readsRequests = [
+    settings.basicAuth,
+    settings.externalAuth,
+    settings.request.limits,
+    settings.request.middlewares,
+  ].some((guard) => guard !== undefined)
   if (settings.isPassthrough === true && readsRequests)
     values.refuse('ssl-passthrough', 'hides requests from authentication and rate limits')
   return settings
@@ -246,7 +253,9 @@ function read(ingress: Ingress, classes: readonly IngressClass[]): Reading {
   // What was meant for a canary lacks the guards of its main Ingress.
   values.guarding('canary', flag)
   values.optional('enable-global-auth', flag)
-  const settings = { ...readSettings(values, namespace), hasTextPrefixes: isAdopted(ingress, classes) }
+  const written = readSettings(values, namespace)
+  const hasTextPrefixes = isAdopted(ingress, classes) || written.request.middlewares?.textPrefixes === true
+  const settings = { ...written, hasTextPrefixes }
   const objections = [...values.objections, ...values.unread().flatMap(([key, value]) => objectionTo(key, value) ?? [])]
   // nginx.org lets one Ingress speak for all others of its host.
   const isMaster = annotations['nginx.org/mergeable-ingress-type'] === 'master'

@@ -23,6 +23,15 @@ export function hashKindOf(hash: string): HashKind | undefined {
   return /^\{PLAIN\}./.test(hash) ? 'plain' : undefined
 }
 
+/** Whether a text is one user with a hash that can be checked. */
+export function isHtpasswdLine(line: string): boolean {
+  const [, hash = ''] = /^[^\s#:][^\p{Cc}:]*:([^\p{Cc}:]*[^\s:])$/u.exec(line) ?? []
+  return hashKindOf(hash) !== undefined
+}
+
+/** How people get such a line into a Compose file. */
+export const htpasswdAdvice = 'make each with `htpasswd -nB USER`, and in a Compose file write every $ as $$'
+
 /** The text in a key of a Secret. Editors and shells of Windows write marks of byte order, and UTF-16. */
 export function textIn(secret: Secret, key: string): string {
   const bytes = Uint8Array.from(atob(secret.data?.[key] ?? ''), (character) => character.charCodeAt(0))

@@ -4,6 +4,7 @@ import type { Secret } from '../../../objects/generated/core-v1.ts'
 import type { Ingress, IngressClass } from '../../../objects/generated/networking-v1.ts'
 import { readAnnotations } from './annotations.ts'
 import { hashKindOf, mostBcryptCost, textIn, usersIn } from './htpasswd.ts'
+import { replacementsOf } from './middlewares.ts'
 import { asAscii, mostPatternLength } from './paths.ts'
 import { hostsOf, pathsOf } from './rules.ts'
 import type { BackendEncryption, BasicAuth, Objection } from './settings.ts'
@@ -85,7 +86,10 @@ export function patternsOf(ingress: Ingress, classes: readonly IngressClass[]): 
   const paths = pathsOf(ingress, settings)
     .filter(({ isPattern }) => isPattern)
     .map(({ written }) => written)
-  return [...new Set([...paths, settings.canary?.headerPattern])].filter((pattern) => pattern !== undefined)
+  const replacing = replacementsOf(settings.request.middlewares).map(({ regex }) => regex)
+  return [...new Set([...paths, ...replacing, settings.canary?.headerPattern])].filter(
+    (pattern) => pattern !== undefined,
+  )
 }
 
 /** What people are told of an expression that RE2 does not take. */

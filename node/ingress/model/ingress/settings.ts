@@ -1,6 +1,7 @@
 // What the annotations of an Ingress ask for, as plain data. annotations.ts reads them, and the proxy of every peer
 // acts on them. Texts that are called templates may hold the variables of variables.ts.
 import type { AddressRange } from '../../../objects/address-ranges.ts'
+import type { Middlewares } from './middlewares.ts'
 
 /** Users and passwords from a Secret of the Ingress' namespace. */
 export interface BasicAuth {
@@ -96,6 +97,8 @@ export interface BackendEncryption {
 /** What holds for a request before a backend is asked, and for its answer. */
 export interface RequestSettings {
   readonly allowed?: readonly AddressRange[] | undefined
+  /** Further lists, in each of which a client must be. */
+  readonly alsoAllowed?: readonly (readonly AddressRange[])[] | undefined
   readonly denied?: readonly AddressRange[] | undefined
   /** One of address, password and external server is enough. */
   readonly satisfiesAny?: boolean | undefined
@@ -113,6 +116,7 @@ export interface RequestSettings {
   readonly forwardedPrefix?: string | undefined
   readonly cors?: Cors | undefined
   readonly affinity?: Affinity | undefined
+  readonly middlewares?: Middlewares | undefined
 }
 
 /** All that the annotations of an Ingress say. */

@@ -3,6 +3,7 @@
 // close the route too.
 // Sources: the references of ingress-nginx, the NGINX Ingress Controller (nginx.org), Traefik, and both HAProxy
 // controllers.
+import { closedAnnotation } from './middlewares.ts'
 import type { Objection } from './settings.ts'
 import { nginxPrefix } from './values.ts'
 
@@ -65,6 +66,7 @@ export function isForProxies(key: string): boolean {
 /** What is to be said of an annotation that nobody has read; undefined if nothing. */
 export function objectionTo(annotation: string, value: string): Objection | undefined {
   if (!isForProxies(annotation)) return undefined
+  if (annotation === closedAnnotation) return { annotation, why: `says that ${value}`, closes: 'paths' }
   const name = nameOf(annotation)
   if (annotation.startsWith(nginxPrefix) && alreadySo.get(name) === value) return undefined
   const protects = protecting.some((words) => words.test(name)) && !tuning.test(name) && !switchedOff.test(value)

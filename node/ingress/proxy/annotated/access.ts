@@ -4,7 +4,7 @@ import { plainAddress } from '../../../objects/address-ranges.ts'
 import { expanded, type RequestFacts } from '../../model/ingress/variables.ts'
 import { isAmong } from '../doors/clients.ts'
 import type { Exchange } from '../exchange.ts'
-import { type HeaderEdits, pairsOf, valuesOf } from '../forwarding.ts'
+import { endToEnd, type HeaderEdits, pairsOf, valuesOf } from '../forwarding.ts'
 import type { OwnAnswer, Target } from '../types.ts'
 import type { AuthAnswer, AuthServers } from './external-auth.ts'
 import { challengeOf, type PasswordChecker } from './passwords.ts'
@@ -27,13 +27,17 @@ export interface AccessDeps {
   current(target: Target): Target
 }
 
-type Verdict = Admission | OwnAnswer
+/** An answer of the proxy, or with `body` that of the external server. */
+export type Refusal = OwnAnswer & Pick<AuthAnswer, 'body'>
+
+type Verdict = Admission | Refusal
 
 const admitted: Admission = { headers: [], cookies: [] }
 const forbidden: OwnAnswer = { status: 403, why: 'This address may not ask for this.', headers: [] }
 
 /** Whether the lists let an address in. What is no address passes no list. */
-export function isAddressAllowed({ allowed, denied }: AddressLists, address: string): boolean {
+export function isAddressAllowed({ allowed, alsoAllowed, denied }: AddressLists, address: string): boolean {
+  if (alsoAllowed?.some((list) => !isAmong(list, address)) === true) return false
   if (denied !== undefined && (isAmong(denied, address) || plainAddress(address.replace(/%.*/, '')) === undefined))
     return false
   return allowed === undefined || isAmong(allowed, address)
@@ -51,7 +55,8 @@ async function byPassword(passwords: PasswordChecker, realm: Realm, { headers, c
 /** What follows from the answer of an external server. */
 function byAnswer(server: AuthServer, answer: AuthAnswer | undefined, facts: RequestFacts): Verdict {
   if (answer === undefined) return { status: 500, why: 'The server for authentication cannot be asked.', headers: [] }
-  const { status, headers } = answer
+  const { status, headers, body } = answer
+  if (body !== undefined) return { status, why: '', headers: endToEnd(headers), body }
   const cookies = valuesOf(headers, 'set-cookie')
   if (status >= 200 && status < 300)
     return {
@@ -88,8 +93,9 @@ export async function judge(
   if (realm !== undefined) checks.push(() => byPassword(deps.passwords, realm, exchange))
   if (external !== undefined) {
     const { server, target } = external
+    const relays = policy.middlewares?.relaysRefusals
     checks.push(async () =>
-      byAnswer(server, await deps.servers.ask(exchange, facts, server, target && deps.current(target)), facts),
+      byAnswer(server, await deps.servers.ask(exchange, facts, server, target && deps.current(target), relays), facts),
     )
   }
   let verdict: Verdict = admitted
@@ -103,11 +109,18 @@ export async function judge(
   return verdict
 }
 
+/** The user whose password was checked, as a header. */
+function userEdits(name: string, sent: readonly string[]): HeaderEdits {
+  const credentials = valuesOf(sent, 'authorization')[0]?.trim().split(/\s+/).at(-1) ?? ''
+  const [user = ''] = Buffer.from(credentials, 'base64').toString('latin1').split(':', 1)
+  return { set: [[name, user]], add: [], remove: [] }
+}
+
 /**
  * The backend gets no password that was for the proxy, and of the external server's headers none that the client wrote.
  */
 export function admissionEdits(
-  { realm, external }: Policy,
+  { realm, external, middlewares, satisfiesAny }: Policy,
   { headers }: Admission,
   sent: readonly string[],
 ): readonly HeaderEdits[] {
@@ -118,5 +131,10 @@ export function admissionEdits(
   const forged = pairsOf(sent)
     .map(([name]) => name)
     .filter((name) => reserved.has(dashed(name)))
-  return [{ set: [], add: headers, remove: realm === undefined ? forged : ['authorization', ...forged] }]
+  const hidesPassword = realm !== undefined && middlewares?.keepsAuthorization !== true
+  const edits = { set: [], add: headers, remove: hidesPassword ? ['authorization', ...forged] : forged }
+  const userHeader = realm === undefined ? undefined : middlewares?.userHeader
+  if (userHeader === undefined) return [edits]
+  // With `satisfy: any`, nobody may have checked the password.
+  return [edits, satisfiesAny === true ? { set: [], add: [], remove: [userHeader] } : userEdits(userHeader, sent)]
 }

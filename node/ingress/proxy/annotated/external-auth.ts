@@ -1,7 +1,7 @@
 // External authentication: asks a server about a request, with its headers and without its body. Sources: nginx
 // documentation, ngx_http_auth_request_module; ingress-nginx documentation, "External Authentication".
 import { lookup } from 'node:dns/promises'
-import { PassThrough } from 'node:stream'
+import { PassThrough, Writable } from 'node:stream'
 import { unroutedRanges } from '../../../../protocol/base/address-ranges.ts'
 import { addressRange } from '../../../objects/address-ranges.ts'
 import { expanded, type RequestFacts } from '../../model/ingress/variables.ts'
@@ -17,7 +17,25 @@ import type { AuthServer } from './policy.ts'
 import { Recent } from './recent.ts'
 
 /** What the server said. */
-export type AuthAnswer = Pick<BackendAnswer, 'status' | 'headers'>
+export interface AuthAnswer extends Pick<BackendAnswer, 'status' | 'headers'> {
+  /** Of a refusal that is relayed: a character for each byte. */
+  readonly body?: string
+}
+
+/** A longer refusal counts as no answer, since it is held in memory. */
+const maxRefusalBytes = 256 * 1_024
+
+function readRefusal(answer: BackendAnswer, resolve: (result: AuthAnswer | BackendFailure) => void): void {
+  const { status, headers } = answer
+  let body = ''
+  const write = (chunk: Buffer, _: string, taken: () => void): void => {
+    if (body.length + chunk.length > maxRefusalBytes) return resolve('broken')
+    body += chunk.toString('latin1')
+    taken()
+  }
+  const sink = new Writable({ write }).once('finish', () => resolve({ status, headers, body }))
+  answer.passTo(sink, () => sink.end())
+}
 
 const rangesOf = (...texts: readonly string[]) => texts.flatMap((text) => addressRange(text) ?? [])
 const ofMachine = rangesOf(...unroutedRanges('loopback'), ...unroutedRanges('unspecified'))
@@ -76,9 +94,11 @@ export class AuthServers {
     facts: RequestFacts,
     server: AuthServer,
     service: Target | undefined,
+    readsRefusals = false,
   ): Promise<AuthAnswer | undefined> {
     if (valuesOf(exchange.headers, depthHeader).length >= mostDepth) return undefined
-    const backends = service?.backends ?? (await this.#resolve(server))
+    const found = service?.backends ?? (await this.#resolve(server))
+    const backends = server.isUnlistedPort === true ? found.map((one) => ({ ...one, port: server.port })) : found
     const manner = mannerOf(server, facts, service === undefined ? this.#tlsOf(server) : service.tls)
     const headers = [...without(exchange.headers, (name) => ofBodies.test(name)), depthHeader, '1']
     const sent: Sent = {
@@ -92,15 +112,22 @@ export class AuthServers {
     }
     for (const backend of inTurn(backends)) {
       if (exchange.isOver) break
-      const result = await this.#askOne(exchange, sent, backend, manner)
+      const result = await this.#askOne(exchange, sent, backend, manner, readsRefusals)
       if (result !== 'refused') return typeof result === 'string' ? undefined : result
     }
     return undefined
   }
 
-  #askOne(exchange: Exchange, sent: Sent, backend: Backend, manner: Manner): Promise<AuthAnswer | BackendFailure> {
+  #askOne(
+    exchange: Exchange,
+    sent: Sent,
+    backend: Backend,
+    manner: Manner,
+    readsRefusals: boolean,
+  ): Promise<AuthAnswer | BackendFailure> {
     return new Promise((resolve) => {
       const answered = (answer: BackendAnswer): void => {
+        if (readsRefusals && answer.status >= 300) return readRefusal(answer, resolve)
         answer.drop()
         resolve(answer)
       }

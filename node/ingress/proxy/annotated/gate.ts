@@ -2,18 +2,20 @@
 // the size of the body, CORS, rates, access; then the canary, the rewrite and the affinity. Upgrades are requests like
 // others here. Plain routes do not come by.
 import { randomUUID } from 'node:crypto'
+import { STATUS_CODES } from 'node:http'
 import type { RequestFacts } from '../../model/ingress/variables.ts'
 import type { Ask } from '../copying.ts'
 import { isAmong } from '../doors/clients.ts'
 import type { Exchange } from '../exchange.ts'
-import { type HeaderEdits, schemeOf, valuesOf } from '../forwarding.ts'
+import { edited, type HeaderEdits, schemeOf, valuesOf, withHeader } from '../forwarding.ts'
 import { type Delivery, refuse, tooLarge } from '../relay.ts'
 import { hostName, type Route } from '../routing.ts'
 import type { OwnAnswer, Target } from '../types.ts'
-import { type AccessDeps, type Admission, admissionEdits, judge } from './access.ts'
+import { type AccessDeps, type Admission, admissionEdits, judge, type Refusal } from './access.ts'
 import { chooseService, cookieHeader, stayOf } from './choosing.ts'
 import { ClientCounts, type Limiter } from './counting.ts'
 import { AuthServers } from './external-auth.ts'
+import { areUsable, backendRequest, headerEdits, middlewareAnswer } from './middlewares.ts'
 import { type PasswordChecker, Passwords } from './passwords.ts'
 import { groupsOf, pathPattern } from './patterns.ts'
 import type { Policy } from './policy.ts'
@@ -68,6 +70,13 @@ function oversized({ exchange, policy: { bodyBytes } }: Visit): OwnAnswer | unde
   return undefined
 }
 
+function turnAway({ exchange, answerEdits }: Visit, refusal: Refusal): void {
+  const { status, headers, body } = refusal
+  if (body === undefined) return refuse(exchange, refusal, answerEdits)
+  const sent = edited(withHeader(headers, 'content-length', String(body.length)), answerEdits)
+  if (!exchange.answerWhole(status, STATUS_CODES[status] ?? '', sent, body)) exchange.abort()
+}
+
 export class Gate {
   readonly #deps: GateDeps
   readonly #access: AccessDeps
@@ -95,16 +104,19 @@ export class Gate {
 
   /** Answers the request, or has it delivered. `path` is its normal form. */
   pass(exchange: Exchange, path: string, route: Route, policy: Policy): void {
-    if (policy.isClosed === true || (route.pattern !== undefined && pathPattern(route) === undefined))
-      return refuse(exchange, closed)
+    const { middlewares } = policy
+    const hasBadPattern = route.pattern !== undefined && pathPattern(route) === undefined
+    if (policy.isClosed === true || hasBadPattern || !areUsable(middlewares)) return refuse(exchange, closed)
     const facts = factsOf(exchange, path, groupsOf(route, path))
     const cors = policy.cors === undefined ? undefined : corsOf(policy.cors, exchange.headers)
-    const visit: Visit = { exchange, route, policy, facts, answerEdits: cors === undefined ? [] : [cors.edits] }
+    const answerEdits = [...headerEdits(middlewares?.responseHeaders), ...(cors === undefined ? [] : [cors.edits])]
+    const visit: Visit = { exchange, route, policy, facts, answerEdits }
     const isPreflight = cors?.isAllowed === true && exchange.method === 'OPTIONS'
     const own =
       (policy.toHttps === true ? httpsRedirect(facts) : undefined) ??
       (isPreflight ? preflight : undefined) ??
       redirectOf(policy, facts) ??
+      middlewareAnswer(middlewares, facts) ??
       oversized(visit)
     if (own !== undefined) return refuse(exchange, own, visit.answerEdits)
     const { limits, ingress } = policy
@@ -117,16 +129,17 @@ export class Gate {
 
   #admit(visit: Visit): void {
     const { policy } = visit
-    const isGuarded = (policy.allowed ?? policy.denied ?? policy.realm ?? policy.external) !== undefined
+    const { allowed, alsoAllowed, denied, realm, external } = policy
+    const isGuarded = (allowed ?? alsoAllowed?.[0] ?? denied ?? realm ?? external) !== undefined
     if (isGuarded) void this.#guard(visit)
     else this.#deliver(visit, { headers: [], cookies: [] })
   }
 
   async #guard(visit: Visit): Promise<void> {
-    const { exchange, policy, facts, answerEdits } = visit
+    const { exchange, policy, facts } = visit
     const verdict = await judge(this.#access, policy, exchange, facts)
     if (exchange.isOver) return
-    if ('status' in verdict) refuse(exchange, verdict, answerEdits)
+    if ('status' in verdict) turnAway(visit, verdict)
     else this.#deliver(visit, verdict)
   }
 
@@ -134,12 +147,17 @@ export class Gate {
     const { exchange, route, policy, facts, answerEdits } = visit
     const { rewrite, affinity, bodyBytes, buffersBody, external } = policy
     const path = rewrite === undefined ? exchange.target : rewrittenTarget(rewrite, facts)
-    if (path === undefined)
+    const asked = path === undefined ? undefined : backendRequest(policy.middlewares, path)
+    if (asked === undefined)
       return refuse(exchange, { status: 400, why: 'The path leads out of its route.', headers: [] }, answerEdits)
-    const edits = [...requestEdits(policy, facts), ...admissionEdits(policy, admission, exchange.headers)]
+    const edits = [
+      ...requestEdits(policy, facts),
+      ...asked.edits,
+      ...admissionEdits(policy, admission, exchange.headers),
+    ]
     const target: Target = {
       ...this.#serviceOf(visit),
-      target: path,
+      target: asked.target,
       ...(edits.length === 0 ? {} : { edits }),
       ...(answerEdits.length === 0 ? {} : { answerEdits }),
     }

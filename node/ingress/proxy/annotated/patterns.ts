@@ -2,6 +2,7 @@
 // the length of the text, so that no request can keep the proxy busy. Source: ingress-nginx documentation, "Ingress
 // Path Matching".
 import { RE2JS } from 're2js'
+import type { Replacement } from '../../model/ingress/middlewares.ts'
 import { asAscii, mostPatternLength } from '../../model/ingress/paths.ts'
 import type { Canary } from '../../model/ingress/settings.ts'
 
@@ -41,3 +42,31 @@ export function groupsOf(route: Patterned, path: string): readonly string[] {
 /** Whether the pattern of a canary is found in the value of a header. */
 export const hasHeaderPattern = (rule: Canary, value: string): boolean =>
   compile(rule, rule.headerPattern ?? '', (written) => written)?.test(value) ?? false
+
+/** Undefined if the expression is none. */
+export const replacementPattern = (rule: Replacement): RE2JS | undefined =>
+  compile(rule, rule.regex, (written) => written)
+
+/** The text with every match replaced, as by Go's `Regexp.ReplaceAllString`: an unknown group is empty. */
+export function replaced(rule: Replacement, text: string): string {
+  const pattern = replacementPattern(rule)
+  if (pattern === undefined) return text
+  const matcher = pattern.matcher(text)
+  const groupOf = (name: string): string => {
+    if (/^\d+$/.test(name)) return Number(name) > matcher.groupCount() ? '' : (matcher.group(Number(name)) ?? '')
+    return Object.hasOwn(pattern.namedGroups(), name) ? (matcher.group(name) ?? '') : ''
+  }
+  const expand = (_: string, braced?: string, bare?: string): string => {
+    const name = braced ?? bare
+    return name === undefined ? '$' : groupOf(name)
+  }
+  let result = ''
+  let end: number | undefined
+  while (matcher.find()) {
+    // An empty match directly after another one does not count.
+    if (matcher.end() === end) continue
+    result += text.slice(end, matcher.start()) + rule.replacement.replace(/\$(?:\$|\{(\w+)\}|(\w+))/g, expand)
+    end = matcher.end()
+  }
+  return result + text.slice(end)
+}

@@ -15,6 +15,7 @@ import {
   servingClass,
   usualTimeoutAnnotation,
 } from '../../../objects/services/ingress-class.ts'
+import { servesEveryPort } from '../../../objects/services/every-port.ts'
 import type { ServingInput } from '../../../network/proxy/model.ts'
 import { pairOf, targetOf } from '../named.ts'
 import type { Route } from '../routing.ts'
@@ -183,12 +184,17 @@ export class IngressRoutes {
     if (name === undefined) return { server, target: undefined }
     const key = `${namespace}/${name}`
     const service = this.#world.service(key)
-    const port = service?.spec?.ports?.find((one) => one.port === server.port)
+    const listed = service?.spec?.ports?.find((one) => one.port === server.port)
+    const isUnlistedPort = listed === undefined && service !== undefined && servesEveryPort(service)
+    const port = isUnlistedPort ? service.spec?.ports?.[0] : listed
     const target =
       service === undefined || port === undefined
         ? { service: key, isHttp2: false, backends: [] }
         : targetOf(service, port, this.#world)
-    return { server, target: server.isEncrypted ? { ...target, tls: { serverName: server.host } } : target }
+    return {
+      server: isUnlistedPort ? { ...server, isUnlistedPort } : server,
+      target: server.isEncrypted ? { ...target, tls: { serverName: server.host } } : target,
+    }
   }
 
   #policyOf(host: string): Policy | undefined {

@@ -4,7 +4,7 @@ import type { Canary, ExternalAuth, RequestSettings } from '../../model/ingress/
 import type { Target } from '../types.ts'
 
 /** The addresses that may ask, and those that may not. */
-export type AddressLists = Pick<RequestSettings, 'allowed' | 'denied'>
+export type AddressLists = Pick<RequestSettings, 'allowed' | 'alsoAllowed' | 'denied'>
 
 /** Users and passwords. */
 export interface Realm {
@@ -16,6 +16,8 @@ export interface Realm {
 /** The server that is asked about each request. */
 export interface AuthServer extends ExternalAuth {
   readonly host: string
+  /** Its Service leads to its Pods on every port, and does not list this one. */
+  readonly isUnlistedPort?: boolean | undefined
 }
 
 /** See the head of this file. */
