@@ -5,6 +5,7 @@ import { persistentVolumeClaims, pods } from '../../client/resource-types.ts'
 import { findingText } from '../../deploy/compose/errors.ts'
 import { convert } from '../../deploy/convert/convert.ts'
 import { podSpecOf } from '../../deploy/convert/live.ts'
+import { offeredRoutes } from '../../deploy/convert/network/sites.ts'
 import { selectServices, withDependencies, withFollowed } from '../../deploy/convert/selection.ts'
 import { importsIn } from '../../deploy/convert/storage/imports.ts'
 import type { Conversion, ConvertOptions, ProjectObject } from '../../deploy/convert/types.ts'
@@ -43,6 +44,7 @@ import type { DeployFlags } from './flags.ts'
 import { guessedPortNotes } from './guessed-ports.ts'
 import { checkHostsStay, hostFlagsIn, hostFlagsText, withHostFlags } from './host-flags.ts'
 import { checkPullFlag, obtainImages } from './images.ts'
+import { chooseRoutes, previewRoutes, readOtherServices } from './label-routes.ts'
 import { manifestsOf } from './manifests.ts'
 import { callersEnvironment, requestedOptions } from './request.ts'
 import { deployedAsImage, remarksOf, requestedSubject, type Subject } from './subject.ts'
@@ -73,7 +75,8 @@ async function warnOfOlderNodes({ err }: CliContext, { client }: Connection, con
 }
 
 function printManifests({ context, flags, project, services, converting }: Run): void {
-  const whole = convert(project, converting)
+  const routes = previewRoutes(context, flags, offeredRoutes(project, converting))
+  const whole = convert(project, { ...converting, routes })
   const selected = services === undefined || flags.deps === false ? services : withDependencies(whole, services, [])
   const conversion = selectServices(whole, selected, [])
   warn(context, conversion)
@@ -194,7 +197,15 @@ async function deployTo(run: Run, connection: Connection, draft: Conversion): Pr
   const selected =
     services === undefined || flags.deps === false ? services : withDependencies(draft, services, started)
   const otherWriters = await otherWritersOf(run, connection, draft)
-  const converting = { ...(await optionsAfter(run, connection, namespace, live)), live, selected, otherWriters }
+  const otherServices = await readOtherServices(client, project, namespace)
+  const known = {
+    ...(await optionsAfter(run, connection, namespace, live)),
+    live,
+    selected,
+    otherWriters,
+    otherServices,
+  }
+  const converting = { ...known, routes: await chooseRoutes(context, flags, offeredRoutes(project, known), live) }
   const whole = convert(project, converting)
   const unbuilt = selectServices(whole, selected, live)
   warn(context, unbuilt)
@@ -259,7 +270,8 @@ export async function runDeploy(
     printManifests(run)
     return 0
   }
-  const draft = convert(run.project, converting)
+  // Which hosts of the labels are served depends on what the cluster has.
+  const draft = convert(run.project, { ...converting, routes: new Map() })
   return withConnection(context, flags, async (connection) => {
     const image = await deployedAsImage(connection, run)
     if (image === undefined) return deployTo(run, connection, draft)

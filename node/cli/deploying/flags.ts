@@ -41,6 +41,12 @@ export const deployFlags = [
   ],
   ['--no-host', 'remove the --host of earlier deployments'],
   ['--port <n>', 'the port that the container listens on'],
+  [
+    '--routes <who>',
+    'serve the hosts in Traefik or Caddy labels to: all, site (your LAN), address ranges or none; ' +
+      'use HOST=WHO for one host; may be repeated (default: as in the last deployment)',
+    'repeatable',
+  ],
   ...accountFlags,
   [
     '-e, --env <name=value>',
@@ -67,7 +73,8 @@ export const deployFlags = [
   ['--verbose', 'show the build output'],
   [
     '--yes',
-    'do not ask for confirmation if the origin, flags, storage or all services differ from the last deployment',
+    'do not ask for confirmation if the origin, flags, storage or all services differ from the last deployment; ' +
+      "serve the hosts in a new project's labels to everyone",
   ],
   ...clusterFlags,
 ] as const

@@ -111,6 +111,15 @@ export class Loader {
     return merged ?? { kind: 'null', file: this.shown(paths[0] ?? ''), line: 0, scope }
   }
 
+  /** The documents of the YAML files that a field names, in which `$` is plain text. */
+  plainDocuments(field: Field): readonly Tree[] {
+    return pathsOf(field).flatMap((path) => {
+      const text = this.#text(path)
+      if (text === undefined) throw field.mistake(`there is no file ${this.shown(path)}`)
+      return parseTrees(text, this.shown(path), field.place.scope)
+    })
+  }
+
   #warnUnset(name: string, place: Place, key = ''): void {
     if (!this.#unset.has(name))
       this.#findings.warn({ ...place, key }, `the variable ${name} is not set, so it counts as empty`)

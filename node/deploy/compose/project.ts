@@ -8,6 +8,7 @@ import { mistake, noProject } from './errors.ts'
 import { Field } from './field.ts'
 import { Findings } from './findings.ts'
 import { Loader } from './loader.ts'
+import { readMiddlewares } from './middlewares.ts'
 import { readResources } from './resources.ts'
 import type { Reading } from './service/reading.ts'
 import { readServices } from './service/service.ts'
@@ -76,7 +77,7 @@ function projectOf(
   const active = new Map(all.filter(([, service]) => isActive(service)))
   if (active.size === 0) throw root.get('services').mistake('none is in an active profile; choose one with --profile')
   const services = readServices(active, about.name, reading)
-  const resources = readResources(services, reading)
+  const resources = { ...readResources(services, reading), ...readMiddlewares(reading) }
   reportUnread(root, reading.findings)
   const { warnings, refusals } = reading.findings
   const inactiveServices = all

@@ -208,6 +208,10 @@ export interface Site {
   /** The path prefixes that it serves, if not all. */
   readonly paths?: readonly string[]
   readonly port: number | undefined
+  /** `basic_auth`: the lines of an htpasswd file. */
+  readonly users?: readonly string[]
+  /** `redirect_www`: each host has a second name, with or without `www.`, that redirects to it. */
+  readonly redirectsWww?: true
   /** For its Ingress. */
   readonly annotations?: Readonly<Record<string, string>>
 }
@@ -344,6 +348,8 @@ export interface Project {
   readonly name: string
   /** Whether the name of a compose project was given, and is not just that of its folder. */
   readonly isNamed?: boolean
+  /** Those that `x-shoal` defines for Traefik's labels, by name: options such as `basicauth.users`. */
+  readonly middlewares?: ReadonlyMap<string, Readonly<Record<string, string>>>
   /** What it was made of. */
   readonly source: 'compose' | 'dockerfile' | 'image'
   /** Absolute; relative paths began here. */

@@ -46,9 +46,11 @@ export function annotationsOf(
   origin: Origin,
   { findings }: Converting,
 ): Readonly<Record<string, string>> {
-  const { valid = [], invalid = [] } = Object.groupBy(Object.entries(labels), ([key]) =>
-    qualifiedName(key).length === 0 ? 'valid' : 'invalid',
-  )
+  const { valid = [], invalid = [] } = Object.groupBy(Object.entries(labels), ([key]) => {
+    if (qualifiedName(key).length === 0) return 'valid'
+    // Nothing is lost with a label for a proxy: it has become a route.
+    return /^(traefik|caddy)[._]/.test(key) ? 'read' : 'invalid'
+  })
   if (invalid.length > 0) {
     findings.warn(
       origin,

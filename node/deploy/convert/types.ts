@@ -11,7 +11,7 @@ import type { DaemonSet, Deployment } from '../../objects/generated/apps-v1.ts'
 import type { CronJob, Job } from '../../objects/generated/batch-v1.ts'
 import type { ConfigMap, Namespace, PersistentVolumeClaim, Secret, Service } from '../../objects/generated/core-v1.ts'
 import type { Ingress, NetworkPolicy } from '../../objects/generated/networking-v1.ts'
-import type { Build, Dependency, Finding, Protocol } from '../compose/types.ts'
+import type { Allowed, Build, Dependency, Finding, Protocol } from '../compose/types.ts'
 import type { Postponement } from './docker/network-settings.ts'
 
 export { managerLabel, projectLabel, serviceLabel } from '../../objects/pods/projects.ts'
@@ -50,6 +50,10 @@ export interface ConvertOptions {
   readonly otherWriters?: readonly FolderWriter[] | undefined
   /** The services that do not get `dns`, `host-gateway` and unsafe sysctls yet, if the cluster was asked. */
   readonly postponed?: ReadonlyMap<string, Postponement> | undefined
+  /** The hosts in labels for a proxy that are served, each with its limit, if it has one. Undefined: all, to all. */
+  readonly routes?: ReadonlyMap<string, Allowed | undefined> | undefined
+  /** The Services of other projects, if the cluster was asked. Labels may use their middlewares. */
+  readonly otherServices?: readonly Service[] | undefined
   /** The services that are to be deployed, if not all. */
   readonly selected?: readonly string[] | undefined
 }

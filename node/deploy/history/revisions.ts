@@ -1,6 +1,7 @@
 // What a revision holds: the objects of the whole project after a deployment. Volumes are not part of it, and Secrets
 // and ConfigMaps only by their names. Pure.
 import { createHash } from 'node:crypto'
+import { nginxPrefix } from '../../ingress/model/ingress/values.ts'
 import { has } from '../../objects/access.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import type { RevisionSummary } from '../../objects/pods/project-record.ts'
@@ -72,11 +73,13 @@ export function revisionOf(
   }
 }
 
-/** The keys of the ConfigMaps, Secrets and claims that the Pods of these objects name. */
+/** The keys of the ConfigMaps, Secrets and claims that these objects and their Pods name. */
 export function needsOf(objects: readonly ProjectObject[]): readonly string[] {
   const keys = objects.flatMap((object) => {
     const { configMaps, secrets, claims } = podReferences(asJson({ spec: podSpecOf(object) }))
+    const passwords = object.kind === 'Ingress' ? object.metadata.annotations?.[`${nginxPrefix}auth-secret`] : undefined
     return [
+      ...(passwords === undefined ? [] : [`secret/${passwords}`]),
       ...[...configMaps].map((name) => `configmap/${name}`),
       ...[...secrets].map((name) => `secret/${name}`),
       ...[...claims].map((name) => `persistentvolumeclaim/${name}`),

@@ -1,13 +1,23 @@
 // Keeps the annotations with which people guard an Ingress from getting lost unnoticed. Pure.
+import { has } from '../../objects/access.ts'
+import { routesAnnotation } from '../convert/labels/types.ts'
 import type { Conversion, ProjectObject } from '../convert/types.ts'
 import { hostMoves } from './errors.ts'
-import { ingressFor, pathsOf } from './kinds.ts'
+import { ingressFor, manager, pathsOf } from './kinds.ts'
+import { asJson } from './plan.ts'
 
 /** Those that programs write. */
 const ownAnnotations = /^(shoal\.dev\/(host-flags|hosts-since)$|kubectl\.kubernetes\.io\/)/
 
-const addedAnnotations = (ingress: ProjectObject | undefined): readonly string[] =>
-  Object.keys(ingress?.metadata.annotations ?? {}).filter((key) => !ownAnnotations.test(key))
+/** What labels or `x-shoal.redirect_www` have put on a live Ingress comes and goes with them. */
+function addedAnnotations(ingress: ProjectObject | undefined): readonly string[] {
+  const { annotations = {}, managedFields = [] } = ingress?.metadata ?? {}
+  const applied = asJson(managedFields.find((entry) => entry.manager === manager)?.fieldsV1)
+  const isGenerated = (key: string): boolean =>
+    (routesAnnotation in annotations || key.includes('/permanent-redirect')) &&
+    has(applied, 'f:metadata', 'f:annotations', `f:${key}`)
+  return Object.keys(annotations).filter((key) => !ownAnnotations.test(key) && !isGenerated(key))
+}
 
 /**
  * One warning for each of these Ingresses that has annotations of people: the next Ingress for its host will lack them.

@@ -1,13 +1,15 @@
 // Reads how a service is reached and reaches others: ports, networks, names, and `x-shoal` with its hosts.
 import { posix } from 'node:path'
-import { plainAddress, plainNetwork } from '../../../objects/address-ranges.ts'
+import { plainAddress } from '../../../objects/address-ranges.ts'
 import { dockerResolverAddress } from '../../../objects/docker/annotations.ts'
 import type { Field } from '../field.ts'
 import { portRange } from '../spellings.ts'
 import type { Allowed, ExposedPort, Port, Protocol, Service, Site } from '../types.ts'
+import { parseAllowed } from './allowed.ts'
 import { declared, type Reading } from './reading.ts'
 import { namesContainer } from './shared-network.ts'
 import { uniqueFields } from './storage.ts'
+import { htpasswdAdvice, isHtpasswdLine } from '../../../ingress/model/ingress/htpasswd.ts'
 import { siteOptions } from '../../../ingress/model/ingress/site-options.ts'
 
 const protocols: readonly Protocol[] = ['tcp', 'udp', 'sctp']
@@ -26,25 +28,10 @@ function hostIpOf(field: Field): string | undefined {
   return address === '0.0.0.0' || address === '::' ? undefined : address
 }
 
-function rangeOf(text: string, field: Field): string {
-  const address = plainAddress(text)
-  const range = address === undefined ? plainNetwork(text) : `${address}/${address.includes(':') ? 128 : 32}`
-  if (range === undefined) throw field.mistake(`must be site, all, or addresses such as 192.0.2.0/24, not "${text}"`)
-  return range
-}
-
 function allowOf(owner: Field, inherited?: Allowed): Allowed | undefined {
   const field = owner.get('x-shoal').get('allow')
   if (field.tree === undefined) return inherited
-  const words = field.texts().flatMap((text) => text.match(/[^\s,]+/g) ?? [])
-  // A variable that is not set must not open the port.
-  if (words.length === 0) throw field.mistake('is empty; to allow everybody, write all')
-  if (words.includes('all')) {
-    if (words.length > 1) throw field.mistake('cannot list all together with other values')
-    return undefined
-  }
-  const ranges = words.filter((word) => word !== 'site').map((word) => rangeOf(word, field))
-  return { site: words.includes('site'), ranges: [...new Set(ranges)] }
+  return parseAllowed(field.texts().join(), (text) => field.mistake(text))
 }
 
 function portOf(item: Field, ofService: Allowed | undefined): Port {
@@ -102,14 +89,25 @@ function sitePathsOf(field: Field): Pick<Site, 'paths'> {
   return { paths: [...new Set(paths)] }
 }
 
+function siteUsersOf(field: Field): Pick<Site, 'users'> {
+  if (field.tree === undefined) return {}
+  const users = field.texts().flatMap((text) => text.trim().split(/\s*\n\s*/))
+  // An unset variable must not open the host.
+  if (users.length === 0 || !users.every(isHtpasswdLine))
+    throw field.mistake(`must be USER:HASH or a list of them; ${htpasswdAdvice}`)
+  return { users }
+}
+
 function siteOf(field: Field): Site | undefined {
   const hosts = field.get('host').texts()
   const port = field.get('port').port()
   const paths = sitePathsOf(field.get('path'))
+  const users = siteUsersOf(field.get('basic_auth'))
+  const www: Pick<Site, 'redirectsWww'> = field.get('redirect_www').flag() === true ? { redirectsWww: true } : {}
   // `--host` prefers a service with a site, and these keys say nothing about the web.
   const keys = field.tree?.kind === 'mapping' ? [...field.tree.entries.keys()] : []
   const isOther = keys.length > 0 && keys.every((key) => key === 'allow' || key === 'restart_unhealthy')
-  return field.isSet && !isOther ? { hosts, port, ...paths, ...siteAnnotationsOf(field) } : undefined
+  return field.isSet && !isOther ? { hosts, port, ...paths, ...users, ...www, ...siteAnnotationsOf(field) } : undefined
 }
 
 function modeOf(field: Field, { findings }: Reading): Service['networkMode'] {

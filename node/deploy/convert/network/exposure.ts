@@ -87,7 +87,8 @@ function reasonAgainst(
   if (port.hostIp === undefined) return undefined
   const remedy = '`kubectl port-forward` reaches it'
   if (port.published === undefined) return `is left out: a port at one address needs a number; ${remedy}`
-  const mustOverlap = site !== undefined || service.deploy.order === 'start-first'
+  // With labels, the port was open beside the proxy under Docker.
+  const mustOverlap = (site !== undefined && site.routes === undefined) || service.deploy.order === 'start-first'
   return mustOverlap && isLoopback(port)
     ? `is left out, so that a new container can start beside the old one; ${remedy}`
     : undefined
@@ -107,7 +108,8 @@ function exposureOf(service: Service, sites: ReadonlyMap<string, WebSite>, conve
   const ports = firstOfEach(open, (port) => `${port.hostIp} ${port.published} ${nameOf(port)}`)
   const isOnMachine = ({ hostIp, mode, published }: Port): boolean =>
     published !== undefined && (hostIp !== undefined || mode === 'host')
-  const web: readonly ExposedPort[] = site === undefined ? [] : [{ target: site.port, protocol: 'tcp' }]
+  const webPorts = site === undefined ? [] : [site.port, ...(site.otherPorts ?? [])]
+  const web = webPorts.map((target): ExposedPort => ({ target, protocol: 'tcp' }))
   for (const [, [, second]] of Map.groupBy(ports.filter(isOnMachine), nameOf)) {
     if (second !== undefined)
       converting.findings.warn(second.at(), 'is left out: a port of a container is published once on its machine')

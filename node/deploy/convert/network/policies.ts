@@ -65,12 +65,14 @@ const anyAddress: readonly NetworkPolicyPeer[] = [{ ipBlock: { cidr: '0.0.0.0/0'
 /** The ports that clients outside reach with a limit, or without one. No selector names their addresses. */
 function openPorts(service: Service, exposure: Exposure, kind: 'limited' | 'unlimited'): readonly NetworkPolicyPort[] {
   const isOfKind = ({ allow }: Pick<Service, 'allow'>): boolean => (allow !== undefined) === (kind === 'limited')
-  const hasHost = exposure.site !== undefined && isOfKind(service)
+  const { site } = exposure
+  const hasHost = site !== undefined && (site.isGuarded ? kind === 'limited' : isOfKind(service))
   const published = [...exposure.onPeers, ...exposure.picked, ...exposure.onMachine.filter((port) => !isLoopback(port))]
   const names = published.filter(isOfKind).map((port) => portNameOf(port, exposure))
   const isOpen = exposure.known.filter((port) => {
     const name = portNameOf(port, exposure)
-    return (hasHost && name === webPortName) || names.includes(name)
+    const isRouted = name === webPortName || (port.protocol === 'tcp' && site?.otherPorts?.includes(port.target))
+    return (hasHost && isRouted) || names.includes(name)
   })
   // The Pods of an earlier revision may have the port behind the host under another number, or under another name.
   const byName = hasHost && service.sidecar === undefined ? [{ protocol: 'TCP', port: webPortName }] : []

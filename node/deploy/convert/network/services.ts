@@ -9,13 +9,16 @@ import { everyPortLabel } from '../../../objects/services/every-port.ts'
 import { onPeersAnnotation } from '../../../objects/services/on-peers.ts'
 import type { ExposedPort, Port, Service } from '../../compose/types.ts'
 import type { Converting } from '../converting.ts'
+import { definitionAnnotations } from '../labels/definitions.ts'
+import { addLabelIngresses } from '../labels/ingresses.ts'
 import { generatedNames, mentionedWords } from '../mentions.ts'
 import { objectName } from '../names.ts'
 import { sharesPod } from '../sidecars/groups.ts'
 import type { PublishedPort, ServedHost } from '../types.ts'
-import { ingressAnnotations, siteAnnotations, sourceRanges } from './allow.ts'
+import { siteAnnotations, sourceRanges } from './allow.ts'
 import { type Exposure, webPortName } from './exposure.ts'
 import { networkLabels } from './policies.ts'
+import { addSiteIngress, addWwwRedirects, backendName } from './ingresses.ts'
 import type { WebSite } from './sites.ts'
 
 /** A Service with a cluster IP must list a port. This is that of the discard protocol. */
@@ -97,26 +100,17 @@ function addNames(
   }
 }
 
-/** The Ingress has a Service of its own, which finds the port of each Pod by its name. */
-function addIngress(service: Service, { hosts, paths, port }: WebSite, converting: Converting): readonly ServedHost[] {
-  const backend = `${objectName(service.name)}-${webPortName}`
+/** The Ingresses have a Service of their own, which finds the port of each Pod by its name. */
+function addIngresses(service: Service, site: WebSite, converting: Converting): readonly ServedHost[] {
+  const others = (site.otherPorts ?? []).map((target) => servicePort({ protocol: 'tcp', target }))
   // In a shared Pod that name is the sidecar's.
-  const targetPort = service.sidecar === undefined ? webPortName : port
-  addService(backend, service, {}, { ports: [{ name: webPortName, protocol: 'TCP', port, targetPort }] }, converting)
-  const annotations = { ...service.site?.annotations, ...ingressAnnotations(service.allow) }
-  const metadata = converting.metadata(objectName(service.name), service, annotations)
-  const target = { service: { name: backend, port: { name: webPortName } } }
-  const http = { paths: paths.map((path) => ({ path, pathType: 'Prefix', backend: target })) }
-  converting.add(
-    {
-      apiVersion: 'networking.k8s.io/v1',
-      kind: 'Ingress',
-      metadata,
-      spec: { rules: hosts.map((host) => ({ host, http })) },
-    },
-    service.at(),
-  )
-  return hosts.map((host) => ({ host, service: service.name, ingress: metadata.name }))
+  const targetPort = service.sidecar === undefined ? webPortName : site.port
+  const ports = [{ name: webPortName, protocol: 'TCP', port: site.port, targetPort }, ...others]
+  addService(backendName(service), service, {}, { ports }, converting)
+  return [
+    ...(site.routes === undefined ? addSiteIngress(service, site, converting) : addLabelIngresses(site, converting)),
+    ...addWwwRedirects(service, site, converting),
+  ]
 }
 
 /** Adds one Service for each limit, and returns the ports of each by its name. */
@@ -179,10 +173,11 @@ export function addServices(
   addNames(service, names, hasAddress ? withAddress : undefined, converting)
   if (hasAddress) {
     const ports = known.length > 0 ? known.map((port) => servicePort(port)) : [placeholderPort]
-    addService(withAddress, service, { labels: { [everyPortLabel]: 'true' } }, { ports }, converting)
+    const marks = { labels: { [everyPortLabel]: 'true' }, annotations: definitionAnnotations(service) }
+    addService(withAddress, service, marks, { ports }, converting)
   }
   return {
-    hosts: site === undefined ? [] : addIngress(service, site, converting),
+    hosts: site === undefined ? [] : addIngresses(service, site, converting),
     ports: addPublished(service, exposure, converting),
   }
 }

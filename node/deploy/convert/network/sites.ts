@@ -1,11 +1,12 @@
-// Which service answers for which hosts and paths, and on which of its ports: from `x-shoal` and from the flags
-// `--host` and `--port`.
-import { domainToASCII } from 'node:url'
-import { plainAddress } from '../../../objects/address-ranges.ts'
-import { dnsSubdomain, wildcardSubdomain } from '../../../objects/names.ts'
-import type { Origin, Service } from '../../compose/types.ts'
-import { type Converting, flagOrigin } from '../converting.ts'
+// Which service answers for which hosts and paths, and on which of its ports: from `x-shoal`, from the flags
+// `--host` and `--port`, and from labels for a proxy.
+import type { Origin, Port, Project, Service } from '../../compose/types.ts'
+import { Converting, flagOrigin } from '../converting.ts'
+import { offersBeside, planLabelSites } from '../labels/sites.ts'
+import type { LabelRoute, OfferedRoute } from '../labels/types.ts'
 import { objectName } from '../names.ts'
+import type { ConvertOptions } from '../types.ts'
+import { hostNameOf, plainHost } from './host-names.ts'
 
 /** The hosts of a service. */
 export interface WebSite {
@@ -15,6 +16,14 @@ export interface WebSite {
   /** The port of the container, which speaks HTTP. */
   readonly port: number
   readonly isPortGuessed: boolean
+  /** Whether the Ingress keeps some clients out, besides by `x-shoal.allow`. */
+  readonly isGuarded: boolean
+  /** If it comes from labels: which of the paths each host has, and how they are served. */
+  readonly routes?: readonly LabelRoute[]
+  /** Further ports to which its routes lead. */
+  readonly otherPorts?: readonly number[]
+  /** Further hosts, each with the one to which it redirects. */
+  readonly redirects?: ReadonlyMap<string, string>
 }
 
 const usualWebPorts = [80, 8080, 3000, 8000]
@@ -27,15 +36,6 @@ function tcpTargets({ ports, expose, imagePorts }: Service): readonly number[] {
     list.filter(({ protocol }) => protocol === 'tcp').map(({ target }) => target),
   )
   return [...new Set(lists.find((list) => list.length > 0))]
-}
-
-/** A host as an Ingress wants it; empty if it is none. People paste URLs. */
-function plainHost(written: string): string {
-  const bare = written
-    .trim()
-    .replace(/^https?:\/\//i, '')
-    .replace(/\.?\/?$/, '')
-  return /[/:?#]/.test(bare) ? '' : domainToASCII(bare)
 }
 
 /** The service that `--host` means if it names none: the only one that passes the first test that any passes. */
@@ -85,21 +85,24 @@ function writtenHosts(service: Service, flagged: ReadonlyMap<Service, readonly s
 /** A limit covers only the paths of its own service, which is easy to overlook. */
 function checkSharedHosts(sites: ReadonlyMap<string, WebSite>, { project, findings }: Converting): void {
   const hostsOf = ({ name }: Service): ReadonlySet<string> => new Set(sites.get(name)?.hosts)
-  for (const open of project.services.filter((service) => service.allow === undefined && !servesRoot(service))) {
+  const limitOf = ({ allow, site }: Service): string | undefined =>
+    allow === undefined ? site?.users && 'x-shoal.basic_auth' : 'x-shoal.allow'
+  for (const open of project.services.filter((service) => limitOf(service) === undefined && !servesRoot(service))) {
     const limited = project.services.find(
-      (other) => other.allow !== undefined && servesRoot(other) && !hostsOf(other).isDisjointFrom(hostsOf(open)),
+      (other) => limitOf(other) !== undefined && servesRoot(other) && !hostsOf(other).isDisjointFrom(hostsOf(open)),
     )
-    if (limited !== undefined)
-      findings.warn(open.at('x-shoal', 'path'), `is open to everyone: x-shoal.allow of ${limited.name} does not apply`)
+    if (limited === undefined) continue
+    findings.warn(
+      open.at('x-shoal', 'path'),
+      `is open to everyone: ${limitOf(limited)} of ${limited.name} does not apply`,
+    )
   }
 }
 
 function hostOf(written: string, origin: Origin, { findings }: Converting): string {
-  const host = plainHost(written)
-  const isName = (host.startsWith('*.') ? wildcardSubdomain(host) : dnsSubdomain(host)).length === 0
-  if (!isName || plainAddress(host) !== undefined)
-    findings.refuse(origin, `"${written}" is not a host name, such as app.example.org`)
-  return host || written
+  const host = hostNameOf(written)
+  if (host === undefined) findings.refuse(origin, `"${written}" is not a host name, such as app.example.org`)
+  return host ?? written
 }
 
 function guessedPort(service: Service, origin: Origin, { findings }: Converting): number {
@@ -114,31 +117,44 @@ function guessedPort(service: Service, origin: Origin, { findings }: Converting)
   return behind80 ?? usual[0] ?? 80
 }
 
-/**
- * Labels for Traefik and its kin are read by nobody. If they guard the service, serving it without them would open it.
- */
-function checkProxyLabels(service: Service, hasHosts: boolean, { findings }: Converting): void {
+/** A host of `x-shoal.host` or `--host` takes the place of the labels, and would be served without their guards. */
+function checkProxyLabels(service: Service, { findings }: Converting): void {
   for (const path of [['labels'], ['deploy', 'labels']]) {
-    const labels = Object.keys(path.length === 1 ? service.labels : service.deploy.labels).filter((key) =>
-      /^(traefik|caddy)([._]|$)/.test(key),
+    const guard = Object.keys(path.length === 1 ? service.labels : service.deploy.labels).find(
+      (key) => /^(traefik|caddy)([._]|$)/.test(key) && /auth|allowlist|whitelist|remote_ip|\.middlewares$/i.test(key),
     )
-    const guard = labels.find((key) => /auth|allowlist|whitelist|remote_ip|\.middlewares$/i.test(key))
-    if (hasHosts && guard !== undefined) {
-      findings.refuse(
-        service.at(...path, guard),
-        'may guard the service, but nothing reads it; remove it, and guard the Ingress by its annotations',
-      )
-    } else if (!hasHosts && labels.length > 0) {
-      findings.warn(
-        service.at(...path),
-        'no proxy reads the labels of containers; name the host with x-shoal.host or --host',
-      )
-    }
+    if (guard === undefined) continue
+    findings.refuse(
+      service.at(...path, guard),
+      'may guard the service, but x-shoal.host and --host replace the labels; remove it, or use --routes instead',
+    )
   }
 }
 
-/** The sites of the project, by the names of their services. */
-export function planSites(converting: Converting): ReadonlyMap<string, WebSite> {
+/** The site with the other names of `x-shoal.redirect_www`, except those that the project serves. */
+function withRedirects(service: Service, site: WebSite, all: readonly WebSite[]): WebSite {
+  if (service.site?.redirectsWww !== true) return site
+  const served = new Set(all.flatMap(({ hosts }) => hosts))
+  const redirects = site.hosts
+    .filter((host) => !host.startsWith('*'))
+    .map((host) => [host.startsWith('www.') ? host.slice('www.'.length) : `www.${host}`, host] as const)
+  return { ...site, redirects: new Map(redirects.filter(([from]) => !served.has(from))) }
+}
+
+/** They apply only to requests that come through the Ingress. */
+function checkSiteOptions(service: Service, site: WebSite | undefined, { findings }: Converting): void {
+  const { annotations, paths, users, redirectsWww } = service.site ?? {}
+  if (site === undefined && (annotations ?? paths ?? users ?? redirectsWww) !== undefined)
+    findings.warn(service.at('x-shoal'), 'its HTTP options have no effect without x-shoal.host or --host')
+  if (site === undefined || users === undefined) return
+  const isOpen = ({ target, published, hostIp = '' }: Port): boolean =>
+    target === site.port && published !== 80 && published !== 443 && !/^(127\.|::1$)/.test(hostIp)
+  for (const port of service.ports.filter(isOpen))
+    findings.warn(port.at(), 'is open without the password of x-shoal.basic_auth; remove it')
+}
+
+/** The sites of `x-shoal.host` and `--host`. */
+function namedSites(converting: Converting): ReadonlyMap<string, WebSite> {
   const { project, options, findings } = converting
   const flagged = flaggedHosts(converting)
   const sites = new Map<string, WebSite>()
@@ -146,11 +162,8 @@ export function planSites(converting: Converting): ReadonlyMap<string, WebSite> 
   for (const service of project.services) {
     const origin = flagged.has(service) ? flagOrigin('--host') : service.at('x-shoal', 'host')
     const hosts = [...new Set(writtenHosts(service, flagged).map((host) => hostOf(host, origin, converting)))]
-    checkProxyLabels(service, hosts.length > 0, converting)
-    if (hosts.length === 0 && (service.site?.annotations ?? service.site?.paths) !== undefined) {
-      findings.warn(service.at('x-shoal'), 'its HTTP options have no effect without x-shoal.host or --host')
-    }
     if (hosts.length === 0) continue
+    checkProxyLabels(service, converting)
     const paths = service.site?.paths ?? ['/']
     for (const url of hosts.flatMap((host) => paths.map((path) => (path === '/' ? host : host + path)))) {
       if (owners.has(url))
@@ -160,7 +173,8 @@ export function planSites(converting: Converting): ReadonlyMap<string, WebSite> 
     const flaggedPort = flagged.has(service) || flagged.size === 0 ? options.port : undefined
     const namedPort = flaggedPort ?? service.site?.port
     const port = namedPort ?? guessedPort(service, origin, converting)
-    sites.set(service.name, { hosts, paths, port, isPortGuessed: namedPort === undefined })
+    const isGuarded = service.site?.users !== undefined
+    sites.set(service.name, { hosts, paths, port, isPortGuessed: namedPort === undefined, isGuarded })
   }
   checkSharedHosts(sites, converting)
   const servedByFlag = (options.hosts ?? []).length > 0 ? 1 : sites.size
@@ -171,4 +185,22 @@ export function planSites(converting: Converting): ReadonlyMap<string, WebSite> 
     )
   }
   return sites
+}
+
+/** The sites of the project, by the names of their services. */
+export function planSites(converting: Converting): ReadonlyMap<string, WebSite> {
+  const named = namedSites(converting)
+  const sites = new Map([...named, ...planLabelSites(named, converting)])
+  for (const service of converting.project.services) {
+    const site = sites.get(service.name)
+    checkSiteOptions(service, site, converting)
+    if (site !== undefined) sites.set(service.name, withRedirects(service, site, [...sites.values()]))
+  }
+  return sites
+}
+
+/** The routes that the project's labels for a proxy ask for, whether or not they are served. */
+export function offeredRoutes(project: Project, options: ConvertOptions): readonly OfferedRoute[] {
+  const converting = new Converting(project, options)
+  return offersBeside(namedSites(converting), converting)
 }
