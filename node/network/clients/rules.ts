@@ -106,6 +106,8 @@ function familyRules({ family, podCidr, clusterCidr }: PodRanges, targets: reado
 export function clientRules(ranges: readonly PodRanges[], own: ClientNode, others: readonly ClientNode[]): string {
   const targets = own.isTrusted && own.hasDevice ? others.filter(({ hasDevice }) => hasDevice) : []
   const senders = others.map((node) => `${gatewayOf(node.podCidr)} : ${marks.endpoint + numberOf(node)}`)
+  // Older kernels, such as Debian 12's Linux 6.1, refuse a rule that uses a map as a set.
+  const gateways = others.map((node) => gatewayOf(node.podCidr))
   const bridges = others.map((node) => `${numberOf(node)} : ${gatewayOf(node.podCidr)}`)
   const trusted = others.filter(({ isTrusted }) => isTrusted).map((node) => String(marks.endpoint + numberOf(node)))
   const returning = others.map((node) => `${marks.entry + numberOf(node)} . ${marks.endpoint + numberOf(node)}`)
@@ -113,6 +115,7 @@ export function clientRules(ranges: readonly PodRanges[], own: ClientNode, other
   const device = `"${clientsDevice}"`
   return `${noClientRules}table ${clientsTable} {
   map senders { type ipv4_addr : mark; ${elements(senders)} }
+  set gateways { type ipv4_addr; ${elements(gateways)} }
   map bridges { type mark : ipv4_addr; ${elements(bridges)} }
   set trusted { type mark; ${elements(trusted)} }
   set returning { type mark . mark; ${elements(returning)} }
@@ -127,7 +130,7 @@ ${ranges.map((one) => familyRules(one, targets)).join('\n')}
   chain prerouting {
     type filter hook prerouting priority -98;
     iifname ${device} goto unwrapped
-    udp dport ${clientsPort} iifname != "shoal.*" ip saddr @senders drop
+    udp dport ${clientsPort} iifname != "shoal.*" ip saddr @gateways drop
     ${forEachFamily(`meta mark ${marks.external} jump enter`)}
     ${hasRole(marks.entry)} meta mark set ${marks.entry}
     ${hasRole(marks.endpoint)} meta mark set ${marks.endpoint}

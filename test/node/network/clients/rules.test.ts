@@ -34,13 +34,19 @@ describe('network / clients / rules', () => {
     equal(clientNodeOf({ metadata: {} }), undefined)
   })
 
+  it('uses no map as a set, which Linux 6.1 refuses', () => {
+    const maps = linesOf(own, [peer], /^ *map /).map((line) => line.split(' ')[1])
+    deepEqual(linesOf(own, [peer], new RegExp(`(?<!map )@(${maps.join('|')})\\b`)), [])
+    deepEqual(linesOf(own, [peer], /set gateways/), ['set gateways { type ipv4_addr; elements = { 10.244.2.1 }; }'])
+  })
+
   it('drops what comes from anybody else, from outside the tunnel, or for the node itself', () => {
     deepEqual(linesOf(own, [peer], /drop|saddr != /), [
       `ip saddr != 10.244.0.0/16 ip daddr 10.244.1.0/24 ct mark set meta mark meta mark set ${0x54_00_00_00} accept`,
       'meta mark != @trusted drop',
       'fib daddr type != unicast drop',
       'drop',
-      'udp dport 7449 iifname != "shoal.*" ip saddr @senders drop',
+      'udp dport 7449 iifname != "shoal.*" ip saddr @gateways drop',
       'udp dport 7449 drop',
       'drop',
       'oifname "shoal.in" drop',
