@@ -91,13 +91,23 @@ on() {
 
 beside() { exec ip netns exec "$space" "$@"; }
 
+# Runs an emulator with slow clocks. All have been slow since the first began, so that they agree after a reboot.
+with_slow_clock() {
+  [ -e began ] || date +%s%3N > began
+  local behind_ms=$((($(date +%s%3N) - $(cat began)) * (clock_divisor - 1) / clock_divisor))
+  local rate; rate=$(awk "BEGIN { print 1 / $clock_divisor }")
+  # shellcheck disable=SC2016 # The dynamic linker expands it.
+  LD_PRELOAD='/usr/$LIB/faketime/libfaketimeMT.so.1' FAKETIME="-$((behind_ms / 1000)) x$rate" NO_FAKE_STAT=1 "$@"
+}
+
 start() {
   tools
   net
-  local m accelerator=tcg,thread=multi,tb-size=512
+  local m accelerator=tcg,thread=multi,tb-size=512 clock=()
+  [ "$clock_divisor" = 1 ] || clock=(with_slow_clock)
   # Only if asked for: inside a virtual machine /dev/kvm may open, and yet no guest boots.
   if [ "${SHOAL_KVM:-}" = 1 ] && [ "$architecture" = "$(dpkg --print-architecture)" ]; then
-    accelerator=kvm processor=host
+    accelerator=kvm processor=host clock=()
   fi
   for m in "$@"; do
     [ -e "$m.disk" ] || disk_of "$m" root
@@ -108,11 +118,14 @@ start() {
     # Not NVMe as well: two controllers race for their numbers, and the kernel would take this disk for its root now and
     # then.
     [ ! -e bundle ] || second=(-drive "file=bundle,format=raw,if=virtio,readonly=on")
+    # On a busy host the kernel would give up the TSC for a clock that is far slower to read.
+    local quick='mitigations=off tsc=reliable init_on_alloc=0'
     # The cloud kernel has NVMe built in, so it needs no initrd.
-    ip netns exec "$space" "$emulator" -nodefaults -daemonize -pidfile "$m.pid" -display none -serial "file:$m.console" \
+    "${clock[@]}" ip netns exec "$space" "$emulator" -nodefaults -daemonize -pidfile "$m.pid" \
+      -display none -serial "file:$m.console" \
       -machine "$board" -accel "$accelerator" -cpu "$processor" -smp "${CORES:-2}" -m "${MEMORY:-2048}" \
       -kernel "$kernel" "${emulator_options[@]}" \
-      -append "root=/dev/nvme0n1 rw console=$console quiet systemd.hostname=$m mitigations=off" \
+      -append "root=/dev/nvme0n1 rw console=$console quiet systemd.hostname=$m $quick" \
       -drive "file=$m.disk,format=raw,if=none,id=disk,cache=unsafe" -device nvme,drive=disk,serial=disk "${second[@]}" \
       -netdev "tap,id=net,ifname=$m,script=no,downscript=no" -device "virtio-net-pci,romfile=,netdev=net,mac=52:54:00:00:00:0${m#m}" -device virtio-rng-pci
   done
@@ -147,7 +160,7 @@ case ${1:-} in
   kill) kill_machine "$2" ;;
   stop)
     for m in m?.pid; do kill_machine "${m%.pid}"; done
-    rm -f m?.disk m?.console m?.kernel bundle
+    rm -f m?.disk m?.console m?.kernel bundle began
     ip netns del "$space" 2> /dev/null || true
     ;;
   *) sed -n '2,/^set/s/^# \?//p' "$0"; exit 2 ;;

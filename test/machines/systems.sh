@@ -1,4 +1,4 @@
-# shellcheck shell=bash
+# shellcheck shell=bash disable=SC2034
 # The systems that machines.sh can run, and how their files are made.
 #   prepared   Debian 13 with the programs that Shoal needs, and with servers for NFS and iSCSI
 #   rented     Debian 13 with Docker and an enabled ufw; apt has yet to install what Shoal needs
@@ -9,6 +9,8 @@ network=192.168.77
 release=trixie
 architecture=amd64
 emulator_options=()
+# How many times slower than real time the clocks of emulated machines run.
+clock_divisor=1
 
 base=(systemd-sysv systemd-resolved udev dbus openssh-server procps kmod ca-certificates iproute2)
 for_shoal=(containerd runc containernetworking-plugins nftables conntrack socat wireguard-tools wireguard-go restic rsync)
@@ -29,6 +31,8 @@ case $system in
     ;;
   outdated)
     release=bookworm emulator_options=(-no-reboot)
+    # Two emulated nodes that upgrade at once would otherwise miss their heartbeats, and count each other as failed.
+    clock_divisor=4
     packages=("${for_shoal[@]}" needrestart)
     offered=(busybox-static)
     ;;
