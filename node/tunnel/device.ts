@@ -1,14 +1,14 @@
 // The WireGuard device itself: the kernel's, else that of wireguard-go, which outlives the daemon as Pods do. Both are
 // driven by `wg`. It knows nothing of paths.
-import { accessSync, constants } from 'node:fs'
+import { accessSync, constants, existsSync } from 'node:fs'
 import type { Endpoint } from '../../protocol/paths/types.ts'
 import { messageOf } from '../base/errors.ts'
 import { commandFailed } from '../network/errors.ts'
 import { runCommand } from '../platform/processes.ts'
-import { unstartedStatus } from '../platform/standing-shells.ts'
-import { noWireGuard, tunnelPortTaken } from './errors.ts'
+import { type CommandResult, killedStatus, unstartedStatus } from '../platform/standing-shells.ts'
+import { deviceUnreadable, noWireGuard, tunnelPortTaken } from './errors.ts'
 import { commandTimeoutMs, hungDeviceMs } from './limits.ts'
-import { deviceName, type TunnelSettings } from './types.ts'
+import { deviceName, type TunnelSettings, userspaceSocket } from './types.ts'
 
 /** What the device says of one peer. */
 export interface DevicePeer {
@@ -39,6 +39,34 @@ const startAhead = `{ echo ${aheadNice} > /proc/self/autogroup; } 2> /dev/null; 
 const run = (program: string, ...args: readonly string[]): ReturnType<typeof runCommand> =>
   runCommand(program, args, { timeoutMs: commandTimeoutMs })
 
+/**
+ * Gives wg pipes in place of the sockets that Node's children get. In an LXC container, Ubuntu's AppArmor profile for
+ * wg turns inherited sockets into /dev/null: it would print nothing, and read no key.
+ */
+const printing = 'said=$(wg "$@" 2>&1); status=$?; printf %s "$said"; exit $status'
+const reading = printing.replace('wg', 'cat | wg')
+
+/** The result's `stdout` has the messages too. With a signal, a wg that hangs ends along with its shell. */
+const wg = (args: readonly string[], timeoutMs: number, input = ''): Promise<CommandResult> =>
+  runCommand('sh', ['-c', input === '' ? printing : reading, 'sh', ...args], {
+    input,
+    timeoutMs,
+    signal: new AbortController().signal,
+  })
+
+/** Leaves out the lines of a dump, which has the private key. */
+function complaintOf({ status, stdout, stderr }: CommandResult): string {
+  if (status === killedStatus) return 'it does not respond'
+  const lines = `${stdout}\n${stderr}`.split('\n').filter((line) => line !== '' && !line.includes('\t'))
+  return lines.at(-1) ?? `it exited with status ${status} and no usable output`
+}
+
+/** Whether a device has that name. Asks no program. */
+export const hasDevice = (): boolean => existsSync(`/proc/sys/net/ipv4/conf/${deviceName}`)
+
+/** The device's line and those of its peers. */
+const dumpShape = /^\S+\t\S+\t\d+\t\S+(\n\S+(\t\S+){3}(\t\d+){3}\t\S+)*$/
+
 /** Reads the output of `wg show DEVICE dump`; see wg(8). */
 export function readDump(dump: string): DeviceState {
   const [own = [], ...rows] = dump
@@ -58,21 +86,27 @@ export function readDump(dump: string): DeviceState {
   return { publicKey: own[1] ?? '', port: Number(own[2]), peers }
 }
 
-/** How the device stands; undefined if there is none, or wireguard-go hangs. Throws SHOAL_NO_WIREGUARD. */
+/**
+ * How the device stands; undefined only if there is none, or wireguard-go hangs. Throws SHOAL_NO_WIREGUARD,
+ * SHOAL_TUNNEL_UNREADABLE.
+ */
 export async function askDevice(timeoutMs = hungDeviceMs): Promise<DeviceState | undefined> {
-  const { status, stdout } = await runCommand('wg', ['show', deviceName, 'dump'], { timeoutMs })
-  if (status === unstartedStatus) throw noWireGuard.make({ reason: 'the program wg is missing' })
-  return status === 0 ? readDump(stdout) : undefined
+  const result = await wg(['show', deviceName, 'dump'], timeoutMs)
+  if (result.status === unstartedStatus) throw noWireGuard.make({ reason: 'the program wg is missing' })
+  const dump = result.stdout
+    .split('\n')
+    .filter((line) => line.includes('\t'))
+    .join('\n')
+  if (result.status === 0 && dumpShape.test(dump)) return readDump(dump)
+  if (!hasDevice() || (result.status === killedStatus && existsSync(userspaceSocket))) return undefined
+  throw deviceUnreadable.make({ reason: complaintOf(result) })
 }
 
 /** Runs `wg set` on the device. Throws SHOAL_NETWORK_COMMAND_FAILED. */
 export async function setDevice(args: readonly string[], input = ''): Promise<void> {
   if (args.length === 0) return
-  const { status, stderr } = await runCommand('wg', ['set', deviceName, ...args], {
-    input,
-    timeoutMs: commandTimeoutMs,
-  })
-  if (status !== 0) throw commandFailed.make({ command: 'wg set', reason: stderr.trim() })
+  const result = await wg(['set', deviceName, ...args], commandTimeoutMs, input)
+  if (result.status !== 0) throw commandFailed.make({ command: 'wg set', reason: complaintOf(result) })
 }
 
 /** wireguard-go ends with its device. What is not there is no failure. */
@@ -101,7 +135,7 @@ async function createDevice(): Promise<void> {
 
 /**
  * Makes the device with this key and port, or keeps the one that has them. Throws SHOAL_NO_WIREGUARD,
- * SHOAL_NETWORK_COMMAND_FAILED.
+ * SHOAL_TUNNEL_UNREADABLE, SHOAL_NETWORK_COMMAND_FAILED.
  */
 export async function ensureDevice({
   privateKey,
@@ -117,11 +151,11 @@ export async function ensureDevice({
   return { publicKey, port, peers: [] }
 }
 
-/** Throws SHOAL_NO_WIREGUARD unless this machine can have the device. Leaves nothing behind. */
+/** Throws unless this machine can have the device, and wg can read it. Leaves nothing behind. */
 export async function checkDevice(): Promise<void> {
   if ((await askDevice()) !== undefined) return
   await createDevice()
-  await removeDevice()
+  await askDevice().finally(removeDevice)
 }
 
 /** The error for a device that could not come up, if it says that the port is taken. */

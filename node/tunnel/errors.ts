@@ -8,6 +8,14 @@ export const noWireGuard = defineError<{ reason: string }>({
     'As root, run `apt-get install --no-install-recommends wireguard-tools wireguard-go`. On a trusted LAN, you can use `shoal init --overlay vxlan` instead.',
 })
 
+export const deviceUnreadable = defineError<{ reason: string }>({
+  code: 'SHOAL_TUNNEL_UNREADABLE',
+  message: ({ reason }) => `\`wg show\` cannot read the WireGuard device, which is left as it is: ${reason}`,
+  remedy:
+    'Run `wg show shoal.wg` as root. If `dmesg` shows that AppArmor denies wg access to wireguard-go, load the ' +
+    "kernel's module wireguard; for a container, on its host.",
+})
+
 export const tunnelPortTaken = defineError<{ port: number }>({
   code: 'SHOAL_TUNNEL_PORT_TAKEN',
   message: ({ port }) => `another program is using UDP port ${port}, which WireGuard needs`,

@@ -4,6 +4,9 @@ import type { Endpoint, NatKind, PathKind } from '../../protocol/paths/types.ts'
 /** Name of the WireGuard device. */
 export const deviceName = 'shoal.wg'
 
+/** Exists while wireguard-go provides the device. */
+export const userspaceSocket = `/var/run/wireguard/${deviceName}.sock`
+
 /** A machine that has a place in the tunnel. */
 export interface TunnelMember {
   readonly name: string

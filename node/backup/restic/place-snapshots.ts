@@ -8,7 +8,6 @@ import type { Place } from '../places/types.ts'
 import { timestamp } from '../../base/clock.ts'
 import { objectsIn, stringIn } from '../../objects/access.ts'
 import { isSnapshotId } from '../../copies/model/record.ts'
-import { jsonIn } from '../../copies/model/stored.ts'
 import { type Sample, sampleCount } from '../../copies/model/trial.ts'
 import { placeFiles } from './place-files.ts'
 import { Restic, type ResticAccess } from '../../copies/restic/restic.ts'
@@ -36,7 +35,7 @@ export async function listSnapshots(
 ): Promise<readonly { readonly id: string; readonly at: string }[]> {
   const { signal } = new AbortController()
   return withRestic({ files: placeFiles(place), repository, password, signal }, async (restic) => {
-    const listed = objectsIn(jsonIn(await restic.run(['snapshots', '--json'])))
+    const listed = objectsIn(await restic.json(['snapshots', '--json']))
     const snapshots = listed.map((snapshot) => ({
       id: stringIn(snapshot, 'id'),
       atMs: Date.parse(stringIn(snapshot, 'time')),

@@ -4,8 +4,8 @@ import type { Stats } from 'node:fs'
 import { chmod, lchown, lstat, mkdir, readdir, rename, rm, rmdir } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { expecting, ifMissing } from '../../platform/failures.ts'
+import { copyExactly } from '../../platform/files/copy-exactly.ts'
 import { syncFileSystem } from '../../platform/files/sync.ts'
-import { runCommand } from '../../platform/processes.ts'
 import { notCopied } from '../errors.ts'
 
 /** Asked with a path relative to the host folder. */
@@ -36,6 +36,41 @@ export async function hasData(path: Buffer, isExcluded: PathTest, at = ''): Prom
   return false
 }
 
+/** The unit of `blocks` in stat(2). */
+const blockBytes = 512
+/** More would keep the daemon's other file operations waiting. */
+const statsAtOnce = 16
+/** What has vanished or cannot be read counts as nothing. */
+const uncounted = ['ENOENT', 'ENOTDIR', 'EACCES', 'ENAMETOOLONG']
+
+/**
+ * The bytes on disk of all that is not excluded; undefined once the signal aborts. `du --exclude` would match patterns
+ * in other ways than backups do, and differently in GNU's coreutils and uutils.
+ */
+export async function diskUseOf(root: Buffer, isExcluded: PathTest, signal: AbortSignal): Promise<number | undefined> {
+  const waiting = [{ path: root, at: '' }]
+  const linked = new Set<string>()
+  let bytes = 0
+  async function count({ path, at }: { readonly path: Buffer; readonly at: string }): Promise<void> {
+    const found = await lstat(path).catch(expecting(uncounted, undefined))
+    if (found === undefined) return
+    if (found.isDirectory()) {
+      for (const name of await readdir(path, 'buffer').catch(expecting(uncounted, [])))
+        if (!isExcluded(below(at, name))) waiting.push({ path: within(path, name), at: below(at, name) })
+    } else if (found.nlink > 1) {
+      const inode = `${found.dev} ${found.ino}`
+      if (linked.has(inode)) return
+      linked.add(inode)
+    }
+    bytes += found.blocks * blockBytes
+  }
+  while (waiting.length > 0) {
+    if (signal.aborted) return undefined
+    await Promise.all(waiting.splice(-statsAtOnce).map(count))
+  }
+  return bytes
+}
+
 async function entriesOf({ from, to, at }: Move): Promise<readonly Move[]> {
   const names = await readdir(from, 'buffer')
   return names.map((name) => ({ from: within(from, name), to: within(to, name), at: below(at, name) }))
@@ -43,8 +78,8 @@ async function entriesOf({ from, to, at }: Move): Promise<readonly Move[]> {
 
 async function moveWhole({ from, to }: Move): Promise<void> {
   if (await rename(from, to).then(() => true, expecting(['EXDEV'], false))) return
-  const { status, stderr } = await runCommand('cp', ['-aT', '--remove-destination', '--', String(from), String(to)])
-  if (status !== 0) throw notCopied.make({ reason: stderr.trim() })
+  const reason = await copyExactly(String(from), String(to))
+  if (reason !== undefined) throw notCopied.make({ reason })
   await sync(dirname(String(to)))
   await rm(from, { recursive: true })
 }

@@ -119,7 +119,7 @@ export class Restic {
 
   /** The version of the repository's format. */
   async format(): Promise<number | undefined> {
-    return numberIn(jsonIn(await this.run(['cat', '--quiet', 'config'])), 'version')
+    return numberIn(await this.json(['cat', '--quiet', 'config']), 'version')
   }
 
   /**
@@ -173,7 +173,7 @@ export class Restic {
 
   /** All snapshots, with their times as timestamps. */
   async snapshots(): Promise<readonly { readonly id: string; readonly at: string }[]> {
-    const found = objectsIn(jsonIn(await this.run(['snapshots', '--json', '--quiet'])))
+    const found = objectsIn(await this.json(['snapshots', '--json', '--quiet']))
     return found.map((one) => ({
       id: stringIn(one, 'id').slice(0, idChars),
       at: timestamp(Date.parse(stringIn(one, 'time'))),
@@ -182,8 +182,8 @@ export class Restic {
 
   /** The size of a snapshot's files. */
   async sizeOf(id: string): Promise<number> {
-    const output = await this.run(['stats', '--json', '--quiet', '--mode=restore-size', '--', checked(id)])
-    return numberIn(jsonIn(output.slice(output.indexOf('{'))), 'total_size') ?? 0
+    const stats = await this.json(['stats', '--json', '--quiet', '--mode=restore-size', '--', checked(id)])
+    return numberIn(stats, 'total_size') ?? 0
   }
 
   /** The name of the one folder that a snapshot has. */
@@ -204,9 +204,9 @@ export class Restic {
 
   /** Decrypts all folders of a snapshot, and looks up the data of each file in the index. */
   async read(id: string, more: readonly string[] = []): Promise<void> {
-    const output = await this.run(['stats', '--json', '--quiet', '--mode=raw-data', ...more, '--', checked(id)])
+    const stats = await this.json(['stats', '--json', '--quiet', '--mode=raw-data', ...more, '--', checked(id)])
     // Restic only warns of a snapshot that it does not find.
-    const blobs = numberIn(jsonIn(output.slice(output.indexOf('{'))), 'total_blob_count') ?? 0
+    const blobs = numberIn(stats, 'total_blob_count') ?? 0
     if (blobs === 0) throw copyDamaged.make({ reason: `the snapshot ${id} is missing` })
   }
 
@@ -279,7 +279,7 @@ export class Restic {
 
   async #snapshot(id: string): Promise<Json | undefined> {
     if (!this.#snapshots.has(id))
-      this.#snapshots.set(id, objectsIn(jsonIn(await this.run(['snapshots', '--json', '--', checked(id)])))[0])
+      this.#snapshots.set(id, objectsIn(await this.json(['snapshots', '--json', '--', checked(id)]))[0])
     return this.#snapshots.get(id)
   }
 
@@ -287,6 +287,15 @@ export class Restic {
   async #ifSupported(command: string, option: string): Promise<readonly string[]> {
     const help = await this.run([command, '--help'])
     return help.includes(option.replace(/=.*/, '')) ? [option] : []
+  }
+
+  /** Runs a command that prints JSON. Silence is a failure here, or it would pass for a snapshot that is missing. */
+  async json(args: readonly string[]): Promise<Json> {
+    const output = await this.run(args)
+    // Some versions print their progress first, and `null` for an empty list.
+    const value = jsonIn(/(\[[{\]]|\{|^null$).*/ms.exec(output)?.[0] ?? '')
+    if (value !== undefined) return value
+    throw resticFailed.make({ status: 0, reason: `restic ${args[0]} has printed no usable answer` })
   }
 
   /** Runs any command of restic; answers what it has printed. */
@@ -346,6 +355,8 @@ export const asHolderFailure = (error: unknown): Error =>
 /** Whether a run has failed for want of something here, and says nothing about the repository. */
 const isOfThisMachine = ({ status, reason }: { readonly status: number; readonly reason: string }): boolean =>
   status >= notStarted ||
+  reason === outputMarks.restic ||
+  /unknown (flag|command)/.test(reason) ||
   /no space left|quota exceeded|out of memory|cannot allocate|too many open files|read-only file system/i.test(reason)
 
 /** One line of what restic has complained of, which with `--json` may be an object. */

@@ -1,7 +1,7 @@
 // Turns the hostPath volumes that a Pod marks as devices into devices of its containers, like `docker run --device`.
 // Admission has judged only their paths. A container can create device files in any folder that it may write, so no
 // file counts unless the kernel has a device at that path.
-import { chown, lstat, mkdir, readdir, readFile, realpath, rm } from 'node:fs/promises'
+import { chmod, chown, lstat, mkdir, readdir, readFile, realpath, rm } from 'node:fs/promises'
 import { dirname, join, relative } from 'node:path'
 import { isDeviceVolume } from '../../objects/docker/annotations.ts'
 import type { Container, Pod } from '../../objects/generated/core-v1.ts'
@@ -35,10 +35,11 @@ async function verifiedCopy(file: string, folder: string): Promise<string> {
   const copy = join(folder, name)
   await mkdir(dirname(copy), { recursive: true, mode: 0o700 })
   await rm(copy, { force: true })
-  const mode = (stats.mode & 0o777).toString(8)
-  const { status, stderr } = await runCommand('mknod', ['-m', mode, copy, letter, String(major), String(minor)])
+  const { status, stderr } = await runCommand('mknod', [copy, letter, String(major), String(minor)])
   if (status !== 0) throw refuse(`cannot pass the device ${file}: ${stderr.trim()}`)
   await chown(copy, stats.uid, stats.gid)
+  // Some versions of uutils apply the umask to `mknod -m`.
+  await chmod(copy, stats.mode & 0o777)
   return copy
 }
 

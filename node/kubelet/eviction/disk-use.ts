@@ -40,10 +40,7 @@ async function countBelow(folders: readonly string[], unit: Measure['unit']): Pr
     ['-s', '-x', unit === 'bytes' ? '-B1' : '--inodes', '--', ...new Set(folders)],
     { timeoutMs: measureDiskTimeoutMs },
   )
-  for (const line of stdout.split('\n')) {
-    const [amount = '', folder = ''] = line.split('\t')
-    if (folder !== '') found.set(folder, Number(amount))
-  }
+  for (const [, amount, folder = ''] of stdout.matchAll(/^(\d+)\t(.+)$/gm)) found.set(folder, Number(amount))
   return found
 }
 

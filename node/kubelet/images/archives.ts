@@ -225,11 +225,9 @@ export class Archives {
     return (await this.#list()).find(({ reference }) => reference === name)
   }
 
-  /** What the program knows: reference, type, digest and more of each image. */
+  /** What the program knows: reference, type, digest and more of each image. Throws imageStoreFailed. */
   async #list(): Promise<readonly ListedImage[]> {
-    const { stdout } = await this.#ctr('list')
-    return stdout
-      .split('\n')
+    return (await this.#lines('images', 'list'))
       .map((line) => line.split(/\s+/))
       .map(([reference = '', mediaType = '', digest = '']) => ({ reference, mediaType, digest }))
   }

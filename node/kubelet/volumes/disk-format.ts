@@ -48,9 +48,8 @@ export async function ensureFileSystem(
     return
   }
   // Any other signature counts as data too: a partition table, swap, bcache or a Ceph OSD.
-  const anything = await run('blkid', '-p', '-s', 'TYPE', '-s', 'PTTYPE', '-o', 'value', device)
-  const wasProbed = anything.status === 0 || anything.status === nothingFound
-  if (found.status !== nothingFound || !wasProbed || anything.stdout.trim() !== '')
+  const anything = await run('blkid', '-p', device)
+  if (found.status !== nothingFound || anything.status !== nothingFound)
     throw refuse('it is not empty, and has no known file system')
   if (isReadOnly) throw refuse('it is empty, and the volume is read-only')
   // No machine can mount what another one has, and one that was cut off writes no more when it returns (multiple mount

@@ -17,7 +17,7 @@ export interface Package {
   readonly isOptional?: true
 }
 
-const coreutils = 'stat cat chmod cp dd du env ls mkdir mktemp nice readlink rm sync touch'.split(' ')
+const coreutils = 'stat cat chmod cp dd du env ls mkdir mknod mktemp nice readlink rm rmdir sync touch'.split(' ')
 const utilLinux = 'unshare blkid choom fallocate flock ionice nsenter setpriv setsid'.split(' ')
 const copies = 'copies and moves of volumes'
 const network = 'the Pod network'

@@ -1,13 +1,14 @@
 // The long-running programs of the real machine: whether the new files are fit to be started, how a process is ended,
 // and whether the new one works.
 import { randomUUID } from 'node:crypto'
-import { existsSync, readFileSync, statSync } from 'node:fs'
+import { readFileSync, statSync } from 'node:fs'
 import { posix } from 'node:path'
 import { delay } from '../../base/clock.ts'
 import { runtimeError } from '../../kubelet/errors.ts'
 import { findProgram } from '../../platform/files/find-program.ts'
 import { commandLine, hasEnded, killProcess, signalProcess } from '../../platform/process-table.ts'
 import { runCommand } from '../../platform/processes.ts'
+import { hasDevice } from '../../tunnel/device.ts'
 import { deviceName } from '../../tunnel/types.ts'
 import { isOlder, unnumbered, versionIn } from '../model/versions.ts'
 import type { LongRunning, Outdated, Programs, RestartDeps, Successor } from './types.ts'
@@ -101,8 +102,7 @@ export class MachinePrograms implements Programs {
 
   async problemOf(program: LongRunning): Promise<string | undefined> {
     if (program === 'containerd') return this.#sandboxProblem()
-    if (program === 'wireguard-go' && !existsSync(`/proc/sys/net/ipv4/conf/${deviceName}`))
-      return `the device ${deviceName} is missing`
+    if (program === 'wireguard-go' && !hasDevice()) return `the device ${deviceName} is missing`
     // That the daemon and the tunnel work, the others learn by the very write that ends the turn.
     return undefined
   }

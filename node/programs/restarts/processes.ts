@@ -9,7 +9,7 @@ import {
   sharesNetwork,
 } from '../../platform/kernel/replaced-files.ts'
 import { commandLine } from '../../platform/process-table.ts'
-import { deviceName } from '../../tunnel/types.ts'
+import { deviceName, userspaceSocket } from '../../tunnel/types.ts'
 import { isInstalledHere } from '../../upgrade/station.ts'
 import { type LongRunning, longRunning, type Outdated } from './types.ts'
 
@@ -33,7 +33,7 @@ export class Processes {
         return processName(pid) === 'containerd' ? pid : undefined
       }
       case 'wireguard-go':
-        if (!existsSync(`/var/run/wireguard/${deviceName}.sock`)) return undefined
+        if (!existsSync(userspaceSocket)) return undefined
         if (this.#wireGuard === undefined || !isWireGuard(this.#wireGuard))
           this.#wireGuard = readdirSync('/proc').map(Number).filter(Number.isInteger).find(isWireGuard)
         return this.#wireGuard

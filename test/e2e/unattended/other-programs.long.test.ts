@@ -163,6 +163,11 @@ describe('e2e / unattended / uutils', function () {
       'kubelet/volumes/guarded-paths',
       'copies/restic/file-notes',
       'copies/filling/unpacking',
+      'copies/folders/restore',
+      'copies/folders/size',
+      'kubelet/docker/devices',
+      'kubelet/volumes/disk-format',
+      'platform/files/copy-exactly',
     ]
     try {
       const env = { ...process.env, PATH: `${folder}:${machinesPath}` }

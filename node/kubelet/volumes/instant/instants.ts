@@ -8,7 +8,7 @@ import type { Logger } from '../../../base/logger.ts'
 import { type EventRecorder, referenceTo } from '../../../client/event-recorder.ts'
 import { persistentVolumes } from '../../../client/resource-types.ts'
 import { ifMissing } from '../../../platform/failures.ts'
-import { runCommand } from '../../../platform/processes.ts'
+import { copyExactly } from '../../../platform/files/copy-exactly.ts'
 import { pathFailed } from '../../errors.ts'
 import { InOrder } from '../../in-order.ts'
 import { isFolderLost, whyUnmounted } from '../kept/presence.ts'
@@ -36,9 +36,9 @@ export interface InstantsOptions {
 /** Copies file by file, with owners, times and all attributes. Rejects with pathFailed. */
 async function copyAsItIs(folder: string, target: string): Promise<void> {
   await makeVolumeFolder(target)
-  const { status, stderr } = await runCommand('cp', ['-a', '--reflink=auto', '-T', '--', `${folder}/`, target])
-  if (status !== 0)
-    throw pathFailed.make({ path: folder, reason: `it cannot be copied: ${stderr.trim().slice(-saidMostChars)}` })
+  const reason = await copyExactly(`${folder}/`, target)
+  if (reason !== undefined)
+    throw pathFailed.make({ path: folder, reason: `it cannot be copied: ${reason.slice(-saidMostChars)}` })
 }
 
 export class Instants implements VolumeInstants {

@@ -44,26 +44,19 @@ export async function makeVolumeFolder(folder: string): Promise<boolean> {
 export async function canSnapshot(folder: string): Promise<boolean> {
   if (!(await isSubvolume(folder)) || (await mountsIn(folder)).length > 0) return false
   if ((await runCommand('btrfs', ['--version'])).status !== 0) return false
-  return !(await hasFolderWithInode(folder, topInode))
+  // Files that vanish meanwhile make find fail. `lacksSubvolume` has the last word.
+  return (await findInode(folder, topInode)).stdout === ''
 }
 
-async function hasFolderWithInode(folder: string, inode: number): Promise<boolean> {
-  const { stdout } = await runCommand('find', [
-    folder,
-    '-mindepth',
-    '1',
-    '-type',
-    'd',
-    '-inum',
-    String(inode),
-    '-print',
-    '-quit',
-  ])
+const findInode = (folder: string, inode: number): ReturnType<typeof runCommand> =>
+  runCommand('find', [folder, '-mindepth', '1', '-type', 'd', '-inum', String(inode), '-print', '-quit'])
+
+/** Whether a snapshot lacks a subvolume that was made since `canSnapshot`. Rejects with pathFailed. */
+export async function lacksSubvolume(snapshot: string): Promise<boolean> {
+  const { status, stdout, stderr } = await findInode(snapshot, stubInode)
+  if (status !== 0) throw pathFailed.make({ path: snapshot, reason: `it cannot be searched: ${stderr.trim()}` })
   return stdout !== ''
 }
-
-/** Whether a snapshot lacks a subvolume that was made since `canSnapshot`. */
-export const lacksSubvolume = (snapshot: string): Promise<boolean> => hasFolderWithInode(snapshot, stubInode)
 
 /**
  * Makes a snapshot. It is writable, so that it can become a volume, and an ordinary user can remove it. Rejects with
