@@ -17,7 +17,7 @@ const missing = /: (No such file or directory|Not a directory)( \(os error \d+\)
 /** For a program whose output may be empty. */
 const anything = /^/
 
-/** What the program says of the path, in that shape; undefined if the path leads to nothing. Rejects with pathFailed. */
+/** What the program says of the path, in that shape; undefined if it leads to nothing. Rejects with pathFailed. */
 async function ask(
   path: string,
   [program = '', ...args]: readonly string[],

@@ -150,7 +150,7 @@ export const restartFindings = (nodes: readonly Node[]): readonly ReportedFindin
         : warning(
             'program-restart-held',
             `${subject} or one of its libraries was replaced on disk, and its restart is held back`,
-            'Shoal restarts it once the cause is fixed. A reboot of the node also does.',
+            'Shoal restarts it once the cause is fixed.',
           )
     return [onNodes([name], quoting(found, reason))]
   })

@@ -76,7 +76,7 @@ export class MachinePrograms implements Programs {
     const running = await ask(`/proc/${pid}/exe`, '--version')
     if (!isOlder(releaseOf(successor.version), releaseOf(running.version))) return successor
     if ((await this.problemOf('containerd')) !== undefined) return successor
-    const objection = `it is older than the running ${running.version}, which still works, and might end containers`
+    const objection = `this downgrade might end containers, so ${running.version} runs until the next reboot`
     return { ...successor, objection }
   }
 

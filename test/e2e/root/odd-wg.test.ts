@@ -9,7 +9,8 @@ import { askDevice, ensureDevice } from '${import.meta.resolve('../../../node/tu
 import { keepShells } from '${import.meta.resolve('../../../node/platform/processes.ts')}'
 const wanted = { privateKey: process.env.PRIVATE_KEY, publicKey: process.env.PUBLIC_KEY, port: 7447 }
 const told = (error) => (error.message.includes(wanted.privateKey) ? 'leaked' : error.code)
-const attempt = () => ensureDevice(wanted).then(() => askDevice()).then(({ publicKey }) => publicKey === wanted.publicKey, told)
+const hasKey = ({ publicKey }) => publicKey === wanted.publicKey
+const attempt = () => ensureDevice(wanted).then(() => askDevice()).then(hasKey, told)
 const first = await attempt()
 const endShells = keepShells()
 console.log(String(first), String(await attempt()))

@@ -6,6 +6,7 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { dirname, join } from 'node:path'
 import { badArgument, installedByApt } from '../../../../node/cli/errors.ts'
 import { install, installByDpkg } from '../../../../node/cli/installing/install.ts'
+import { units } from '../../../../node/cli/installing/machine-files.ts'
 import { smallProject, textOf, type SmallProject } from '../../../support/cli/small-project.ts'
 
 const launcher = join(import.meta.dirname, '../../../../shoal')
@@ -37,6 +38,19 @@ describe('cli / installing / install', () => {
     match(textOf(root, 'etc/systemd/network/00-shoal.network'), /^Unmanaged=yes$/m)
     match(textOf(root, 'etc/NetworkManager/conf.d/shoal.conf'), /^managed=0$/m)
     equal(existsSync(join(root, 'opt/shoal/bundle')), false)
+  })
+
+  it('has needrestart skip its units, and no others', async () => {
+    await run()
+    // needrestart evaluates the file, and matches each unit against the keys.
+    const perl = `my %nrconf = (override_rc => { qr(^docker) => 0 }); eval do { local $/; <STDIN> }; die $@ if $@;
+      for my $unit (@ARGV) {
+        print "$unit " if grep { $unit =~ $_ && !$nrconf{override_rc}{$_} } keys %{$nrconf{override_rc}}
+      }`
+    const skipped = [...units, 'docker.service']
+    const asked = [...skipped, 'containerd.service', 'shoal-site.service']
+    const input = textOf(root, 'etc/needrestart/conf.d/shoal.conf')
+    equal(execFileSync('perl', ['-e', perl, ...asked], { input, encoding: 'utf8' }).trim(), skipped.join(' '))
   })
 
   it('a newer version takes the place of the old one; what somebody configured stays', async () => {
