@@ -10,12 +10,16 @@ import { Firewall, listChains, type Obstacle } from '../firewall/firewall.ts'
 import type { OpeningContext } from '../firewall/plan.ts'
 import { nftRefused, nftWork, transact } from '../nft.ts'
 import { routeBridged } from '../overlay/bridged.ts'
+import { bridgeName } from '../overlay/cni.ts'
 import { foreignEdits } from '../tables/monitor.ts'
 import { ownTransactions } from '../tables/own-transactions.ts'
 import { replaceTables } from '../tables/replace.ts'
 import { Frontends, type RulesChange } from './frontends.ts'
+import { closeLoopback, lendLoopback, rewritingObjection } from './loopback.ts'
 import type { Rule } from './model.ts'
-import { chainsOf, change, type Elements, elementsOf, type RulesContext, tableName, tableOf, wholeTable } from './rules.ts'
+import {
+  chainsOf, change, type Elements, elementsOf, type RulesContext, tableName, tableOf, wholeTable, withLoopbackPrograms,
+} from './rules.ts'
 
 /** A question whose answer nft knows without the kernel: it is said when everything before it is done. */
 const question = 'describe ip version'
@@ -25,6 +29,7 @@ interface InForce {
   readonly frontends: Frontends
   readonly fenced: readonly string[]
   readonly own: readonly string[]
+  readonly loopbackPrograms: readonly string[]
 }
 
 /** What happens around each load of whole tables. */
@@ -35,6 +40,8 @@ interface WholeLoad {
 }
 
 export class NftDriver {
+  /** The ports at which programs keep 127.0.0.1, from the next `apply` on. */
+  loopbackPrograms: readonly string[] = []
   readonly #contexts: readonly RulesContext[]
   readonly #logger: Logger
   readonly #firewall: Firewall
@@ -51,6 +58,8 @@ export class NftDriver {
   readonly #chains: Record<Family, Set<string>> = { IPv4: new Set(), IPv6: new Set() }
   #session: Dialogue | undefined
   #changes = 0
+  /** As found at the latest load of whole tables. */
+  #rewritesLoopback = false
   /** False for an nft that was built without its interactive mode. */
   #listens = true
 
@@ -77,15 +86,19 @@ export class NftDriver {
     this.#isGone = false
     if (known !== undefined) {
       const { gone, come } = known.frontends.replace(rules, news)
+      const { loopbackPrograms } = this
       const changes = this.#contexts.map(({ family }) => {
-        const after = elementsOf(come, fenced, family, own)
-        return { family, after, script: change(elementsOf(gone, known.fenced, family, known.own), after, this.#chains[family], family) }
+        const left = elementsOf(gone, known.fenced, family, known.own)
+        const before = withLoopbackPrograms(left, known.loopbackPrograms, family)
+        const after = withLoopbackPrograms(elementsOf(come, fenced, family, own), loopbackPrograms, family)
+        return { family, after, script: change(before, after, this.#chains[family], family) }
       })
       // Both families in one transaction.
       const script = changes.flatMap((one) => (one.script === '' ? [] : [one.script])).join('\n')
       try {
         if (script !== '') await this.#change(script)
-        this.#inForce = { frontends: known.frontends, fenced, own }
+        this.#inForce = { frontends: known.frontends, fenced, own, loopbackPrograms }
+        if (!this.#rewritesLoopback) lendLoopback(come, bridgeName)
         for (const { family, after } of changes) this.#remember(family, after)
         return
       } catch (error) {
@@ -102,16 +115,30 @@ export class NftDriver {
     this.#foreignEdits = foreignEdits()
     const seesBridged = await this.#routeBridged()
     const whole = [...rules]
-    const tables = this.#contexts.map((context) => ({ context: { ...context, seesBridged }, all: elementsOf(whole, fenced, context.family, own) }))
+    const rewritesLoopback = await this.#tryRewriting()
+    const { loopbackPrograms } = this
+    const tables = this.#contexts.map((context) => ({
+      context: { ...context, seesBridged, rewritesLoopback },
+      all: withLoopbackPrograms(elementsOf(whole, fenced, context.family, own), loopbackPrograms, context.family),
+    }))
     await this.#wholeLoad.before?.()
     await replaceTables(tables.map(({ context, all }) => wholeTable(context, all)).join('\n'))
-    this.#inForce = { frontends: new Frontends(whole), fenced, own }
+    this.#inForce = { frontends: new Frontends(whole), fenced, own, loopbackPrograms }
+    if (rewritesLoopback) closeLoopback(bridgeName)
+    else lendLoopback(whole, bridgeName)
     this.#wholeLoad.after?.()
     for (const { context, all } of tables) {
       this.#chains[context.family].clear()
       this.#remember(context.family, all)
     }
     await this.#listen()
+  }
+
+  async #tryRewriting(): Promise<boolean> {
+    const reason = this.#rewritesLoopback ? undefined : await rewritingObjection()
+    if (reason !== undefined) this.#logger.info('only host ports that name 127.0.0.1 answer there', { reason })
+    this.#rewritesLoopback = reason === undefined
+    return this.#rewritesLoopback
   }
 
   async #routeBridged(): Promise<boolean> {

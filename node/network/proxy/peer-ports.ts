@@ -127,7 +127,13 @@ export class PeerPorts {
 
   /** Whether any Service or Pod asks, or has lately. While none does, nothing is looked at. */
   get isAsked(): boolean {
-    return this.#asking.size > 0 || (this.#order ?? []).length > 0
+    return this.#asking.size > 0 || this.#nodePorts.size > 0 || (this.#order ?? []).length > 0
+  }
+
+  /** The published ports at which the last `owners` has found a program on 127.0.0.1. It keeps that address. */
+  get loopbackPrograms(): readonly string[] {
+    const users = this.#sockets?.users ?? []
+    return users.filter(({ address }) => address === '127.0.0.1').map(({ port }) => port)
   }
 
   /** Tells of changes to Ingresses and Gateways that may matter, until the answer is called. */
@@ -165,7 +171,8 @@ export class PeerPorts {
     const asking = oldestFirst(this.#asking.values())
     const wanted = [...podClaims(pods), ...asking.flatMap(claimsOfService)]
     const before = this.#order ?? (await this.#firstOrder(pods))
-    const ports = new Set([...before, ...wanted].map(({ port }) => port))
+    const published = [...before, ...wanted].map(({ port }) => port)
+    const ports = new Set([...published, ...[...this.#nodePorts.values()].flat()])
     const claims = ports.size === 0 ? [] : [...(await this.#socketClaims(ports)), ...wanted]
     const nowMs = this.#deps.clock.bootMs()
     const order = nextOrder(before, claims, nowMs)
@@ -174,7 +181,7 @@ export class PeerPorts {
     this.#present = new Set(claims.map(idOf))
     const refused = new Map([...refusalsIn(order, this.#present, nowMs)].map(([id, first]) => [id, userText(first)]))
     // The API server has assigned these for the whole cluster.
-    const nodePorts = ports.size === 0 ? new Map<string, string>() : this.#nodePortOwners()
+    const nodePorts = published.length === 0 ? new Map<string, string>() : this.#nodePortOwners()
     for (const claim of wanted) {
       const by = nodePorts.get(claim.port)
       if (by !== undefined) refused.set(idOf(claim), by)

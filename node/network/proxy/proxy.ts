@@ -22,10 +22,8 @@ import { familyOf } from '../../objects/services/ip-families.ts'
 import { interfacesNow } from '../../platform/kernel/interfaces.ts'
 import { retryDelayMs, rulesCheckEveryMs } from '../limits.ts'
 import { frontends, loadSeconds, programmingSeconds, syncSeconds } from '../metrics.ts'
-import { bridgeName } from '../overlay/cni.ts'
 import type { FlowsDriver } from './flows-driver.ts'
 import { type HostPortRule, type OwnerChange, protocolOf, ProxyModel, type ServingInput } from './model.ts'
-import { lendLoopback } from './loopback.ts'
 import type { NftDriver } from './nft-driver.ts'
 import type { PeerPorts } from './peer-ports.ts'
 import { Reach, type Served } from './reach.ts'
@@ -217,8 +215,8 @@ export class Proxy {
     const news = { gone: changes.flatMap(({ gone }) => gone), come: changes.flatMap(({ come }) => come) }
     this.#ruleCount += news.come.length - news.gone.length
     this.#fenced ??= this.#nodes.cache.list().flatMap(fencedPods).map(({ address }) => address)
+    this.#deps.driver.loopbackPrograms = this.#deps.peerPorts?.loopbackPrograms ?? []
     await this.#deps.driver.apply(this.#rules, this.#fenced, this.#ownAddresses(), news)
-    lendLoopback(news.come, bridgeName)
   }
 
   async #peerPorts(): Promise<ReadonlyMap<string, string> | undefined> {

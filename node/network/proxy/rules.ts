@@ -11,6 +11,7 @@ import { type Family, familyOf } from '../../objects/services/ip-families.ts'
 import { clientsDevice, marks } from '../clients/rules.ts'
 import { standInRules } from '../clients/stand-in.ts'
 import { affinityClients, affinitySeenSeconds, elementsPerCommand, exactSlots, mostSlots } from '../limits.ts'
+import { loopbackRules, noLoopbackRules } from './loopback-rules.ts'
 import { type Backend, everyPort, type Frontend, type Protocol, type Rule } from './model.ts'
 
 export const tableName = 'shoal'
@@ -35,6 +36,8 @@ export interface RulesContext {
   readonly dnsAddress?: string
   /** What Pods of this machine say to each other passes these rules both ways (overlay/bridged.ts). */
   readonly seesBridged?: boolean
+  /** The kernel takes the rules that lead from 127.0.0.1 into Pods (loopback.ts). */
+  readonly rewritesLoopback?: boolean
 }
 
 /** Elements by map or set name, then by key; sets have empty values. */
@@ -45,7 +48,7 @@ const maps = [
   'node_ports', 'inside_node_ports', 'node_endpoints', 'node_sticky_slots', 'node_sticky_endpoints',
   'every_port', 'every_endpoints', 'refused_addresses',
   'refused', 'refused_ports', 'limited', 'admitted_tcp', 'admitted_udp', 'admitted_sctp', 'fenced', 'selves',
-  'node_limited', 'node_admitted_tcp', 'node_admitted_udp', 'node_admitted_sctp',
+  'node_limited', 'node_admitted_tcp', 'node_admitted_udp', 'node_admitted_sctp', 'loopback_programs',
 ] as const
 
 /**
@@ -230,6 +233,12 @@ export function chainsOf(elements: Elements): ReadonlySet<string> {
   return found
 }
 
+/** The elements, with the ports (`8080/tcp`) at which programs keep 127.0.0.1. */
+export function withLoopbackPrograms(elements: Elements, ports: readonly string[], family: Family): Elements {
+  const keys = family === 'IPv4' ? ports.map((port) => port.split('/').toReversed().join(' . ')) : []
+  return new Map([...elements, ['loopback_programs', new Map(keys.map((key) => [key, '']))]])
+}
+
 function* commands(verb: 'add' | 'delete', family: Family, map: string, entries: readonly (readonly [string, string])[]): Generator<string> {
   for (let start = 0; start < entries.length; start += elementsPerCommand) {
     const part = entries.slice(start, start + elementsPerCommand)
@@ -259,6 +268,7 @@ export function change(before: Elements, after: Elements, chains: ReadonlySet<st
 export function wholeTable(context: RulesContext, elements: Elements): string {
   const { ip, type, loopback } = words[context.family]
   const standIn = standInRules(context)
+  const fromLoopback = context.family === 'IPv4' && context.rewritesLoopback === true ? loopbackRules : noLoopbackRules
   // Clients outside keep their address if ../clients/rules.ts takes their connection. Otherwise those of the Internet get a stand-in.
   // The others are masqueraded on their way to Pods elsewhere and to other machines, but not on that to containers of Docker,
   // which has given the packets their address itself: those see who asks.
@@ -297,6 +307,7 @@ table ${ip} ${tableName} {
 ${protocols.map((protocol) => `  set admitted_${protocol} { type ${type} . inet_service . ${type}; flags interval; }`).join('\n')}
   set node_limited { type inet_proto . inet_service; }
 ${protocols.map((protocol) => `  set node_admitted_${protocol} { type inet_service . ${type}; flags interval; }`).join('\n')}
+  set loopback_programs { type inet_proto . inet_service; }
   set fenced { type ${type}; }
   set selves { type ${type} . ${type}; }
   chain fence {
@@ -335,11 +346,11 @@ ${protocols.map((protocol) => `    ${ip} daddr . ${protocol} dport . ${ip} saddr
     ct status & (dnat | confirmed) == dnat iifname != "shoal*" ${ip} saddr != ${context.clusterCidr} ${ip} daddr ${context.clusterCidr} meta mark set ${marks.external}
   }
   chain input { type nat hook input priority 100; ${standIn.arriving}; }
-  chain output { type nat hook output priority -100; jump dispatch; }
+${fromLoopback.chains}  chain output { type nat hook output priority -100; ${fromLoopback.output}jump dispatch; }
   chain refuse {
 ${toDns(`${dnsServerPort} accept`)}    ${ip} daddr . meta l4proto . th dport @refused goto reject_it
     ${ip} daddr . meta l4proto @refused_addresses goto reject_it
-    fib daddr type local meta l4proto . th dport @refused_ports goto reject_it
+    fib daddr type local ${ip} daddr != ${loopback} meta l4proto . th dport @refused_ports goto reject_it
   }
   chain reject_it {
     meta l4proto tcp reject with tcp reset
@@ -357,7 +368,7 @@ ${onlyNames}    ct state new jump refuse
   }
   chain postrouting {
     type nat hook postrouting priority srcnat;
-${toDns(`${dnsServerPort} accept`)}    oifname "${clientsDevice}" accept
+${fromLoopback.postrouting}${toDns(`${dnsServerPort} accept`)}    oifname "${clientsDevice}" accept
     oifname "shoal0" ${standIn.arriving}
     ${standIn.leaving}
     ct status dnat ${ip} saddr ${context.podCidr} ${ip} daddr ${context.podCidr} ${context.seesBridged === true ? `${ip} saddr . ${ip} daddr @selves ` : ''}masquerade

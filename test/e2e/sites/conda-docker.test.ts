@@ -8,7 +8,14 @@ import { TestCommand } from '../../support/cli/command.ts'
 import { TestCluster } from '../../support/clusters/cluster.ts'
 import { type Case, images, writeCase } from '../../support/docker/case.ts'
 import { type DockerDaemon, startDockerDaemon } from '../../support/docker/daemon.ts'
-import { observe, underDocker, underShoal, withDaemon } from '../../support/docker/engines.ts'
+import {
+  type Engine,
+  type Observation,
+  observe,
+  underDocker,
+  underShoal,
+  withDaemon,
+} from '../../support/docker/engines.ts'
 import { fileCases } from '../../support/docker/file-cases.ts'
 import { homeCases } from '../../support/docker/home-cases.ts'
 import { lifecycleCases } from '../../support/docker/lifecycle-cases.ts'
@@ -21,6 +28,24 @@ const cases = Object.entries({ ...networkCases, ...fileCases, ...homeCases, ...l
 const casesAtOnce = 4
 /** How far the others may get ahead of a slow case. */
 const casesAhead = 12
+
+/** Observes the project in the folder, while the one `beside` it runs. */
+async function observeBeside(
+  project: Case,
+  folder: string,
+  engineAt: (folder: string) => Engine,
+): Promise<Observation> {
+  if (project.beside === undefined) return observe(project, engineAt(folder))
+  writeCase(`${folder}-beside`, project.beside)
+  const other = engineAt(`${folder}-beside`)
+  try {
+    const { isUp, said } = await other.up()
+    ok(isUp, said)
+    return await observe(project, engineAt(folder))
+  } finally {
+    await other.down()
+  }
+}
 
 describe('e2e / sites / the same project under Docker Compose and Shoal', function () {
   this.timeout(600_000)
@@ -54,9 +79,11 @@ describe('e2e / sites / the same project under Docker Compose and Shoal', functi
     writeCase(forDocker, project)
     const lines = writeCase(forShoal, project)
     const environment = { ...daemon.environment, KUBECONFIG: cluster.kubeconfig, SHOAL_BUILDER: 'docker' }
+    const inDocker = (at: string): Engine => underDocker(daemon, at)
+    const inShoal = (at: string): Engine => underShoal(cluster, { ...command.context, environment }, at, project.flags)
     const [docker, shoal] = await Promise.all([
-      observe(project, underDocker(daemon, forDocker)),
-      observe(project, underShoal(cluster, { ...command.context, environment }, forShoal, project.flags)),
+      observeBeside(project, forDocker, inDocker),
+      observeBeside(project, forShoal, inShoal),
     ])
     const { sees, difference } = project
     const both = `Docker: ${docker.sees}\nShoal: ${shoal.sees}`

@@ -20,6 +20,8 @@ export interface Case {
   readonly services: Readonly<Record<string, object>>
   /** The other sections of compose.yaml. */
   readonly sections?: object
+  /** Another project, which is started first. */
+  readonly beside?: Pick<Case, 'services' | 'sections'>
   readonly files?: Readonly<Record<string, string>>
   readonly permissions?: Readonly<Record<string, readonly [owner: number, mode: number]>>
   /** A script that runs in the project's folder before the project starts. */
@@ -77,7 +79,7 @@ export const serving = (page: string, port = 80): object => reporting(serve(page
 /** Writes the project into a new folder, and returns the lines of its compose.yaml. */
 export function writeCase(
   folder: string,
-  { services, sections, files, permissions = {}, prepare }: Case,
+  { services, sections, files, permissions = {}, prepare }: Omit<Case, 'sees'>,
 ): readonly string[] {
   const complete = Object.entries(services).map(([name, service]) => [
     name,

@@ -85,6 +85,19 @@ export const lifecycleCases: Cases = {
     files: { 'site/a': 'a' },
     sees: 'a yes',
   },
+  'restart-not-if-unhealthy': {
+    sections,
+    services: {
+      app: {
+        ...sharing,
+        ...reporting(`touch /well; [ -e /shared/ran ] && echo restarted && exec sleep 9999
+touch /shared/ran; sleep 30; rm /well; sleep 15; echo kept`),
+        healthcheck: { test: 'test -e /well', interval: '2s', retries: 3 },
+        restart: 'always',
+      },
+    },
+    sees: 'kept',
+  },
   'restart-files': {
     sections,
     services: { app: { ...sharing, ...reporting(`${failsOnce}; can test -e /own`), restart: 'always' } },

@@ -4,6 +4,8 @@ import { type Cases, reporting, serve, serving } from './case.ts'
 const proxyConfig = `daemon off; events {}
 http { server { resolver 127.0.0.11; location / { set $$to api; proxy_pass http://$$to:8000/; } } }`
 const addressCount = (name: string): string => `nslookup -type=a ${name}. 127.0.0.11 | grep -c ^Name`
+/** This busybox has no UDP server, so containers watch the kernel's count of datagrams for closed ports. */
+const hadClosedUdpPort = `grep -qE '^Udp: [0-9]+ [1-9]' /proc/net/snmp`
 const twoNetworks = { networks: { front: {}, back: { internal: true } } }
 const api = serving('api')
 
@@ -59,13 +61,48 @@ export const networkCases: Cases = {
   },
   'names-host-gateway': {
     services: {
+      machine: { ...serving('machine', 8115), network_mode: 'host' },
+      app: { ...reporting('get host.docker.internal:8115'), extra_hosts: ['host.docker.internal:host-gateway'] },
+    },
+    sees: 'machine',
+  },
+  'names-shared-network': {
+    beside: {
+      services: {
+        cloud: { ...serving('cloud'), container_name: 'my_cloud', networks: ['shared'] },
+        hidden: serving('hidden'),
+      },
+      sections: { networks: { shared: { name: 'names-shared' } } },
+    },
+    services: { app: { ...reporting(`get cloud; get my_cloud; ${addressCount('hidden')}`), networks: ['shared'] } },
+    sections: { networks: { shared: { name: 'names-shared', external: true } } },
+    sees: 'cloud cloud 0',
+  },
+  // Only a name outside the project leads to a query at the container's own, closed port 53.
+  'dns-servers': {
+    services: {
+      api,
       app: {
-        ...reporting('grep -c host.docker.internal /etc/hosts'),
-        extra_hosts: ['host.docker.internal:host-gateway'],
+        ...reporting(`grep ^nameserver /etc/resolv.conf; nslookup -type=a api. | grep -c ^Name; can ${hadClosedUdpPort}
+nslookup -type=a outside.test. > /dev/null; can ${hadClosedUdpPort}; get api`),
+        dns: ['127.0.0.1'],
+        depends_on: ['api'],
       },
     },
-    sees: '1',
-    difference: { sees: '0', says: 'will not be found', at: 'host-gateway' },
+    sees: 'nameserver 127.0.0.11 1 no yes api',
+  },
+  'dns-host-network': {
+    services: {
+      app: { ...reporting('grep ^nameserver /etc/resolv.conf'), network_mode: 'host', dns: ['127.0.0.9'] },
+    },
+    sees: 'nameserver 127.0.0.9',
+  },
+  'dns-search': {
+    services: {
+      api: { ...api, networks: { default: { aliases: ['shop.home.test'] } } },
+      app: { ...reporting('get shop; get api'), dns_search: ['home.test'] },
+    },
+    sees: 'api api',
   },
   'names-of-replicas': {
     services: {
@@ -126,17 +163,20 @@ export const networkCases: Cases = {
     sees: 'four four',
   },
   'port-from-localhost': {
-    services: { app: { ...api, ports: ['8104:80'] } },
-    onHost: 'get $HOST:8104; try 127.0.0.1:8104',
-    sees: 'api api',
-    difference: { sees: 'api closed', says: 'not on 127.0.0.1', at: '8104:80' },
+    services: { app: { ...api, ports: ['8104:80', { target: 80, published: '8116', mode: 'host' }] } },
+    onHost: 'get $HOST:8104; try 127.0.0.1:8104; try localhost:8104; get 127.0.0.1:8116',
+    sees: 'api api api api',
   },
   'port-loopback': {
     services: { app: { ...api, ports: ['127.0.0.1:8105:80'] } },
     onHost: 'get 127.0.0.1:8105; try $HOST:8105',
     sees: 'api closed',
   },
-  'port-chosen': { services: { app: { ...api, ports: ['80'] } }, onHost: 'get $HOST:$PORT', sees: 'api' },
+  'port-chosen': {
+    services: { app: { ...api, ports: ['80'] } },
+    onHost: 'get $HOST:$PORT; try 127.0.0.1:$PORT',
+    sees: 'api api',
+  },
   'port-from-range': {
     services: { app: { ...api, ports: ['8110-8112:80'] } },
     onHost: 'get $HOST:8110; try $HOST:8111',
@@ -152,11 +192,17 @@ export const networkCases: Cases = {
     onHost: 'get $HOST:8107; get 127.0.0.1:8107',
     sees: 'api api',
   },
-  // This busybox has no UDP server, so the container watches the kernel's count of datagrams for closed ports.
+  'port-udp-from-localhost': {
+    services: {
+      app: { ...reporting(`until ${hadClosedUdpPort}; do sleep 1; done; echo udp`), ports: ['8117:80/udp'] },
+    },
+    onHost: 'for i in 1 2 3 4 5; do echo > /dev/udp/127.0.0.1/8117; sleep 1; done',
+    sees: 'udp',
+  },
   'port-udp': {
     services: {
       app: {
-        ...reporting(`${serve('tcp')}; until grep -qE '^Udp: [0-9]+ [1-9]' /proc/net/snmp; do sleep 1; done; echo udp`),
+        ...reporting(`${serve('tcp')}; until ${hadClosedUdpPort}; do sleep 1; done; echo udp`),
         ports: ['8108:80', '8108:80/udp'],
       },
     },

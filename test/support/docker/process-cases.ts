@@ -59,10 +59,28 @@ export const processCases: Cases = {
   },
   'sysctls-unsafe': {
     services: {
-      app: { ...reporting('can grep -x 777 /proc/sys/net/core/somaxconn'), sysctls: { 'net.core.somaxconn': 777 } },
+      app: {
+        ...reporting('cd /proc/sys; cat net/core/somaxconn net/ipv4/conf/all/src_valid_mark kernel/msgmax'),
+        sysctls: { 'net.core.somaxconn': 777, 'net.ipv4.conf.all.src_valid_mark': 1, 'kernel.msgmax': 4444 },
+      },
     },
-    sees: 'yes',
-    difference: { sees: 'no', says: 'has no effect', at: 'somaxconn' },
+    sees: '777 1 4444',
+  },
+  'sysctls-without-ipv6': {
+    services: {
+      app: {
+        ...reporting(`wc -l < /proc/net/if_inet6; ${serve('four')}`),
+        sysctls: { 'net.ipv6.conf.all.disable_ipv6': 1 },
+        ports: ['8118:80'],
+      },
+    },
+    onHost: 'get $HOST:8118',
+    sees: 'four 0',
+  },
+  'sysctls-of-node': {
+    services: { app: { ...reporting('echo runs'), sysctls: { 'vm.max_map_count': 262_144 } } },
+    sees: 'not deployed',
+    difference: { sees: 'runs', says: 'would change the whole node', at: 'max_map_count' },
   },
   'limits-files': {
     services: { app: { ...reporting('can test $(ulimit -n) = 777'), ulimits: { nofile: 777 } } },

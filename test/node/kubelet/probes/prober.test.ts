@@ -50,6 +50,27 @@ describe('kubelet / probes / prober', () => {
     for (let second = 0; second < 20; second++) await pass(1_000)
     deepEqual(health(), [true, true, 'Unhealthy'])
   })
+  it('waits for a port that stays closed only once, and again after it has opened', async () => {
+    let isKnownClosed = false
+    const closedPorts = { has: () => isKnownClosed, set: async (_: unknown, is: boolean) => void (isKnownClosed = is) }
+    const attempt = () => Promise.resolve({ ok: answer, message: '' })
+    prober = new Prober({ clock, closedPorts, attempt, onChange: () => undefined, onFailure: () => undefined })
+    const container = named('a', { readinessProbe: { tcpSocket: { port: 80 }, periodSeconds: 2 } })
+    const run = async (seconds: number): Promise<void> => {
+      for (let step = 0; step < seconds * 4; step++) await pass(250)
+    }
+    const isReadySoon = async (id: string): Promise<boolean | undefined> => {
+      prober.follow(new Map([[id, { container, startedMs: clock.wallMs(), readyAfterMs: 60_000 }]]))
+      await run(6)
+      const isReady = prober.health().get(id)?.ready
+      await run(70)
+      return isReady
+    }
+    answer = false
+    deepEqual([await isReadySoon('first'), await isReadySoon('second')], [false, true])
+    for (answer of [true, false]) await run(10)
+    equal(await isReadySoon('third'), false)
+  })
   it('is ready only when clients can reach the Pod, and does not ask that again', async () => {
     const waiting: (() => void)[] = []
     prober = new Prober({

@@ -11,7 +11,6 @@ import { spawn } from 'node:child_process'
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
 import { connect } from 'node:net'
-import { lendLoopback } from '${sources}/loopback.ts'
 import { NftDriver } from '${sources}/nft-driver.ts'
 
 const inPod = (script) => spawn('nsenter', ['--net=/proc/' + process.argv[1] + '/ns/net', process.execPath, '-e', script], { stdio: ['ignore', 'pipe', 'inherit'] })
@@ -19,7 +18,6 @@ const driver = new NftDriver([{ family: 'IPv4', podCidr: '10.244.1.0/24', cluste
 const rules = [{ frontend: { address: '127.0.0.1', protocol: 'tcp', port: 8080 }, backends: [{ address: '10.244.1.9', port: 80 }], stickySeconds: undefined }]
 await driver.apply(rules)
 driver.close()
-lendLoopback(rules, 'pods')
 
 const server = inPod("require('node:net').createServer((socket) => socket.end('the Pod')).listen(80, () => console.log('listens'))")
 await once(server.stdout, 'data')
@@ -42,15 +40,19 @@ process.stdout.write(JSON.stringify([String(answer), heard]))
 const shell = `ip link set lo up
 unshare --net sleep infinity & pod=$!
 until [ "$(readlink /proc/$pod/ns/net)" != "$(readlink /proc/self/ns/net)" ]; do sleep 0.01; done
-ip link add pods type veth peer name eth0 netns $pod; ip addr add 10.244.1.1/24 dev pods; ip link set pods up
+ip link add shoal0 type veth peer name eth0 netns $pod; ip addr add 10.244.1.1/24 dev shoal0; ip link set shoal0 up
 there() { nsenter --net=/proc/$pod/ns/net "$@"; }
 there ip addr add 10.244.1.9/24 dev eth0; there ip link set eth0 up; there ip route add 127.0.0.1 via 10.244.1.1 src 10.244.1.9
 exec "$0" --input-type=module -e "$1" $pod`
 
 describe('network / proxy / loopback', () => {
-  it('leads from 127.0.0.1 into a Pod, and no Pod back', () => {
-    const user = process.getuid?.() === 0 ? [] : ['--user', '--map-root-user']
+  const inUserNamespace = ['--user', '--map-root-user']
+  // There, newer kernels take no rules that rewrite addresses.
+  it('leads from 127.0.0.1 into a Pod in a user namespace', () => check(inUserNamespace))
+  it('leads from 127.0.0.1 into a Pod, and no Pod back', () => check(process.getuid?.() === 0 ? [] : inUserNamespace))
+
+  function check(user: readonly string[]): void {
     const { stdout, stderr } = spawnSync('unshare', [...user, '--net', '--pid', '--fork', '--kill-child', '--mount-proc', 'bash', '-c', shell, process.execPath, machine], { encoding: 'utf8', timeout: 18_000, killSignal: 'SIGKILL' })
     deepEqual(JSON.parse(stdout || JSON.stringify(stderr)), ['the Pod', ['to the machine']])
-  })
+  }
 })
