@@ -26,7 +26,9 @@ const remedy = '--routes site (only your LAN), --routes all (everyone) or --rout
 
 function parseChoice(text: string, argument: string): Choice {
   const expected = 'all, site, none or address ranges, such as site,192.0.2.0/24'
-  return text === 'none' ? text : parseAllowed(text, () => badArgument.make({ argument, expected }))
+  return text === 'none'
+    ? text
+    : parseAllowed(text.replace(/\blan\b/, 'site'), () => badArgument.make({ argument, expected }))
 }
 
 /** What `--routes` says of each host. A flag that names the host goes first. */
@@ -85,7 +87,7 @@ async function ask(): Promise<Choice> {
   try {
     const answer = await terminal.question('Who may reach them? Type lan, all, address ranges, or Enter for nobody: ')
     const text = answer.trim().toLowerCase()
-    return parseChoice(text.replace(/\blan\b/, 'site') || 'none', text)
+    return parseChoice(text || 'none', text)
   } finally {
     terminal.close()
   }

@@ -1,7 +1,7 @@
 // Removes objects from a project, from the outside in: no request is sent to a Pod that ends, and no Pod outlives its
 // network policy.
 import type { ProjectObject } from '../convert/types.ts'
-import { isWorkload, keyOf, serviceOf } from './kinds.ts'
+import { isWorkload, keyOf, pathsOf, serviceOf } from './kinds.ts'
 import { filesInUse } from './plan.ts'
 import { readRunning } from './reading.ts'
 import type { Session } from './session.ts'
@@ -16,7 +16,9 @@ const isRoute = (object: ProjectObject): boolean =>
 /** ConfigMaps and Secrets that are still needed stay. Tells which services go. */
 export async function prune(session: Session, objects: readonly ProjectObject[]): Promise<void> {
   if (objects.length === 0) return
-  const routes = objects.filter(isRoute)
+  // Wide routes go first, or they would serve the paths of narrow ones without their guards.
+  const lengthOf = (route: ProjectObject): number => Math.min(...pathsOf(route).map(({ length }) => length))
+  const routes = objects.filter(isRoute).toSorted((a, b) => lengthOf(a) - lengthOf(b))
   const workloads = objects.filter(isWorkload)
   const leaving = new Set(workloads.map(keyOf))
   const staying = (await readRunning(session)).workloads.filter((object) => !leaving.has(keyOf(object)))

@@ -5,6 +5,7 @@ import { isEqual } from '../../../objects/access.ts'
 import type { Findings } from '../../compose/findings.ts'
 import type { Service } from '../../compose/types.ts'
 import type { Converting } from '../converting.ts'
+import { isGuard } from './handling.ts'
 import { caddyRouters, virtualHostRouters, withCaddyPasswords } from './other-proxies.ts'
 import { matchersOf, matches, type PathMatcher } from './rule.ts'
 import { traefikRouters } from './traefik.ts'
@@ -24,31 +25,40 @@ const redirectsToHttps = ({ steps }: Router): boolean => steps.some(({ toHttps }
 const isOnlyPlain = ({ entryPoints, hasTls }: Router): boolean =>
   !hasTls && entryPoints.length > 0 && entryPoints.every(isPlainEntry)
 
-function listens(router: Router, entryPoint: string, scheme: Scheme, hasTlsRouter: boolean): boolean {
-  if (router.entryPoints.length > 0 && !router.entryPoints.includes(entryPoint)) return false
-  if (router.hasTls) return scheme === 'https'
-  if (scheme === 'http') return !isSecureEntry(entryPoint)
-  // Beside a router with TLS, this is the usual one for HTTP, which lacks the other's guards.
-  const isTwin = hasTlsRouter && !router.entryPoints.some(isSecureEntry) && redirectsToHttps(router)
-  return !isPlainEntry(entryPoint) && !isTwin
+const isSurelySecure = ({ entryPoints, hasTls }: Router): boolean => hasTls || entryPoints.some(isSecureEntry)
+
+/** The usual router for HTTP, which only redirects to one for HTTPS and lacks its guards. */
+function isTwin(router: Router, others: readonly Router[]): boolean {
+  const mayBeSecure =
+    isSurelySecure(router) && !(router.entryPoints.length > 0 && router.entryPoints.every(isPlainEntry))
+  if (mayBeSecure || !redirectsToHttps(router) || router.steps.some(isGuard)) return false
+  return others.some((other) => other !== router && isSurelySecure(other))
+}
+
+function listens({ entryPoints, hasTls }: Router, entryPoint: string, scheme: Scheme): boolean {
+  if (entryPoints.length > 0 && !entryPoints.includes(entryPoint)) return false
+  if (hasTls) return scheme === 'https'
+  return scheme === 'http' ? !isSecureEntry(entryPoint) : !isPlainEntry(entryPoint)
 }
 
 function unsupportedIn({ rule }: Router): string | undefined {
   return matchersOf(rule).find((matcher) => matcher.kind === 'unsupported')?.text
 }
 
-/** The routers that get these requests by a scheme, at any entry point. */
-function winnersOf(routers: readonly Router[], host: string, requests: PathMatcher, scheme: Scheme): readonly Router[] {
-  const hasTlsRouter = routers.some(({ hasTls }) => hasTls)
-  // If it is unknown whether a router matches, it counts where it may guard something.
-  const matching = routers.filter(({ rule, steps }) => matches(rule, host, requests) ?? steps.length > 0)
-  const entryPoints = new Set([scheme, ...routers.flatMap((router) => router.entryPoints)])
-  const winners = [...entryPoints].flatMap((entryPoint) => {
-    const candidates = matching.filter((router) => listens(router, entryPoint, scheme, hasTlsRouter))
+/** The routers that have the highest priority at any entry point, for a scheme. */
+function winnersOf(matching: readonly Router[], scheme: Scheme): readonly Router[] {
+  const entryPoints = new Set([scheme, ...matching.flatMap((router) => router.entryPoints)])
+  return [...entryPoints].flatMap((entryPoint) => {
+    const candidates = matching.filter((router) => listens(router, entryPoint, scheme))
     const highest = Math.max(...candidates.map(({ priority }) => priority))
     return candidates.filter(({ priority }) => priority === highest)
   })
-  return [...new Set(winners)]
+}
+
+/** An entry point may give TLS to the routers that have none, or may not. The winners of both cases count. */
+function secureWinnersOf(matching: readonly Router[], ofHost: readonly Router[]): readonly Router[] {
+  const serving = matching.filter((router) => !isTwin(router, ofHost))
+  return [...new Set([...winnersOf(serving.filter(isSurelySecure), 'https'), ...winnersOf(serving, 'https')])]
 }
 
 /** Whether a router does all that another does. */
@@ -64,6 +74,8 @@ function closingStep(rivals: readonly Router[], host: string, requests: PathMatc
     return { name: uncertain.name, fault: `${fault}. Use only Host, Path and PathPrefix` }
   }
   if (rivals.some((one) => rivals.every((other) => covers(one, other)))) return undefined
+  const faulty = rivals.flatMap(({ steps }) => steps).find(({ fault }) => fault !== undefined)
+  if (faulty !== undefined) return faulty
   const names = rivals.map(({ name }) => name).join(' and ')
   return { name: names, fault: `the routers ${names} treat it differently, and there is one entry point. Remove one` }
 }
@@ -74,8 +86,10 @@ function outcomeOf(
   requests: PathMatcher,
   findings: Findings,
 ): Outcome | undefined {
-  const secure = winnersOf(routers, host, requests, 'https')
-  const plain = winnersOf(routers, host, requests, 'http').filter((router) => !redirectsToHttps(router))
+  // If it is unknown whether a router matches, it counts where it may guard something.
+  const matching = routers.filter(({ rule, steps }) => matches(rule, host, requests) ?? steps.length > 0)
+  const secure = secureWinnersOf(matching, routers)
+  const plain = [...new Set(winnersOf(matching, 'http'))].filter((router) => !redirectsToHttps(router))
   const rivals = secure.length > 0 ? secure : plain
   const chosen = rivals.find((one) => rivals.every((other) => covers(one, other))) ?? rivals[0]
   if (chosen === undefined) return undefined
@@ -113,7 +127,8 @@ export const notFound: Step = { name: 'not found', middlewares: { notFound: true
 const isSame = (one: Outcome, other: Outcome): boolean =>
   one.backend === other.backend && one.steps === other.steps && one.schemes === other.schemes
 
-function routesOfHost(routers: readonly Router[], host: string, findings: Findings): readonly LabelRoute[] {
+function routesOfHost(all: readonly Router[], host: string, findings: Findings): readonly LabelRoute[] {
+  const routers = all.filter((router) => pathsOf([router]).some((one) => matches(router.rule, host, one) !== false))
   const routes: LabelRoute[] = []
   for (const requests of pathsOf(routers)) {
     const { kind, path } = requests
@@ -128,6 +143,8 @@ function routesOfHost(routers: readonly Router[], host: string, findings: Findin
       routes.push({ ...outcome, host, kind, path })
     }
   }
+  if (routes.length === 0 && routers[0] !== undefined && routers.every(redirectsToHttps))
+    findings.warn(routers[0].origin, `${host} is left out: it is redirected to HTTPS, where no router serves it`)
   return routes
 }
 

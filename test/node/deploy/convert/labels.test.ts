@@ -65,12 +65,23 @@ describe('deploy / convert / labels', () => {
   it('takes the guards of the router for HTTPS, whatever the one for HTTP lacks', () => {
     const secure = ['routers.s.rule=Host(`web.test`)', 'routers.s.tls=true', 'routers.s.middlewares=p']
     const definitions = [`middlewares.p.basicauth.users=${user}`, 'middlewares.r.redirectscheme.scheme=https']
-    for (const plain of [['routers.a.entrypoints=web'], ['routers.a.priority=999'], []]) {
+    for (const plain of [
+      ['routers.a.entrypoints=web', 'routers.a.tls=true'],
+      ['routers.a.entrypoints=web'],
+      ['routers.a.priority=999'],
+      [],
+    ]) {
       const result = web(host, 'routers.a.middlewares=r', ...plain, ...secure, ...definitions)
       deepEqual(result.warnings, [])
       equal(annotationOf(result, `${nginx}auth-type`), 'basic')
       equal(annotationOf(result, `${nginx}force-ssl-redirect`), 'true')
     }
+    // Under Traefik, this one may have had TLS from its entry point, or not.
+    const uncertain = web(host, 'routers.a.priority=999', ...secure, ...definitions)
+    equal(annotationOf(uncertain, `${nginx}auth-type`), 'basic')
+    const alone = web('routers.a.rule=Host(`b.test`)', 'routers.a.middlewares=r', ...secure, ...definitions)
+    equal(alone.all('Ingress').length, 2)
+    match(web(host, 'routers.a.middlewares=r', 'routers.a.entrypoints=web', ...definitions).warnings.join(), /left out/)
     const inLan = web(host, 'routers.a.tls=true', 'routers.a.entrypoints=lan', ...secure, ...definitions)
     equal(annotationOf(inLan, `${nginx}auth-type`), 'basic')
     equal(annotationOf(web(host, 'routers.a.entrypoints=web'), 'shoal.dev/acme'), 'false')
