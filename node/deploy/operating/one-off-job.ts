@@ -74,6 +74,7 @@ function oneOffContainer(
     ),
     securityContext: { ...own.securityContext, ...security, capabilities },
     ports: undefined,
+    restartPolicy: undefined,
     startupProbe: undefined,
     readinessProbe: undefined,
     livenessProbe: undefined,

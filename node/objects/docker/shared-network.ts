@@ -108,13 +108,16 @@ export function settingsOf(pod: Annotated, kind: 'containers' | 'initContainers'
 /** A shared Pod or template, reduced to one of its services. */
 export function templateOfService({ metadata, spec }: PodTemplateSpec, name: string): PodTemplateSpec {
   const { annotations, initContainers = [], volumes = [] } = sharingServiceOf({ metadata }, name) ?? {}
+  const containers = spec?.containers.filter((each) => each.name === name) ?? []
+  // A rollback may have given it a volume in place of a folder.
+  const mounted = containers.flatMap(({ volumeMounts = [] }) => volumeMounts.map((mount) => mount.name))
   return {
     metadata: { ...metadata, labels: { ...metadata?.labels, [serviceLabel]: name }, annotations },
     spec: {
       ...spec,
-      containers: spec?.containers.filter((each) => each.name === name) ?? [],
+      containers,
       initContainers: spec?.initContainers?.filter((each) => initContainers.includes(each.name)),
-      volumes: spec?.volumes?.filter((each) => volumes.includes(each.name)),
+      volumes: spec?.volumes?.filter((each) => volumes.includes(each.name) || mounted.includes(each.name)),
     },
   }
 }
