@@ -21,8 +21,16 @@ import { homeCases } from '../../support/docker/home-cases.ts'
 import { lifecycleCases } from '../../support/docker/lifecycle-cases.ts'
 import { networkCases } from '../../support/docker/network-cases.ts'
 import { processCases } from '../../support/docker/process-cases.ts'
+import { sidecarCases } from '../../support/docker/sidecar-cases.ts'
 
-const cases = Object.entries({ ...networkCases, ...fileCases, ...homeCases, ...lifecycleCases, ...processCases })
+const cases = Object.entries({
+  ...networkCases,
+  ...fileCases,
+  ...homeCases,
+  ...lifecycleCases,
+  ...processCases,
+  ...sidecarCases,
+})
 
 /** A case mostly waits, so several run side by side. */
 const casesAtOnce = 4

@@ -14,7 +14,7 @@ import { addLabelIngresses } from '../labels/ingresses.ts'
 import { generatedNames, mentionedWords } from '../mentions.ts'
 import { objectName } from '../names.ts'
 import { sharesPod } from '../sidecars/groups.ts'
-import type { PublishedPort, ServedHost } from '../types.ts'
+import { managerLabel, type PublishedPort, type ServedHost } from '../types.ts'
 import { siteAnnotations, sourceRanges } from './allow.ts'
 import { type Exposure, webPortName } from './exposure.ts'
 import { networkLabels } from './policies.ts'
@@ -48,7 +48,9 @@ function addService(
   }
   // One unhealthy service must not cut off the others in its Pod.
   const publishNotReadyAddresses = sharesPod(service, converting) || undefined
-  const common = { selector: converting.selector(service), publishNotReadyAddresses }
+  // Then only this label keeps requests away from a container of `shoal run`, which is never ready.
+  const managed = publishNotReadyAddresses && { [managerLabel]: 'shoal' }
+  const common = { selector: { ...converting.selector(service), ...managed }, publishNotReadyAddresses }
   converting.add({ apiVersion: 'v1', kind: 'Service', metadata, spec: { ...common, ...spec } }, service.at())
 }
 

@@ -26,6 +26,7 @@ describe('deploy / convert / services in the network of a sidecar', () => {
     equal(result.one('Deployment', 'vpn').spec?.strategy?.type, 'Recreate')
     equal(result.container('vpn').readinessProbe, undefined)
     equal(result.one('Service', 'vpn-published').spec?.publishNotReadyAddresses, true)
+    equal(result.one('Service', 'vpn-published').spec?.selector?.['app.kubernetes.io/managed-by'], 'shoal')
   })
 
   it('find a container of the project by its name, also by way of another service', () => {
