@@ -13,7 +13,7 @@ import { definitionAnnotations } from '../labels/definitions.ts'
 import { addLabelIngresses } from '../labels/ingresses.ts'
 import { generatedNames, mentionedWords } from '../mentions.ts'
 import { objectName } from '../names.ts'
-import { sharesPod } from '../sidecars/groups.ts'
+import { hostOf, sharesPod } from '../sidecars/groups.ts'
 import { managerLabel, type PublishedPort, type ServedHost } from '../types.ts'
 import { siteAnnotations, sourceRanges } from './allow.ts'
 import { type Exposure, webPortName } from './exposure.ts'
@@ -72,7 +72,8 @@ export function planNames(
       const aliases = [...service.aliases, ...generated].filter((alias) => {
         const owner = owners.get(serviceNameOf(alias)) ?? service.name
         owners.set(serviceNameOf(alias), owner)
-        if (owner !== service.name) findings.warn(service.at(), `its name ${alias} leads to ${owner} alone`)
+        const isSamePod = project.services.some((other) => other.name === owner && hostOf(other) === hostOf(service))
+        if (!isSamePod) findings.warn(service.at(), `its name ${alias} leads to ${owner} alone`)
         return owner === service.name
       })
       return [service.name, [...new Set([service.name, ...aliases].map((name) => name.toLowerCase()))]]
