@@ -1,9 +1,10 @@
-// Properties of what the ingress proxy reads from clients itself: PROXY headers and TLS server names.
+// Properties of what the ingress proxy reads from clients itself: PROXY headers, TLS server names and targets.
 import { deepEqual, equal, ok } from 'node:assert/strict'
 import { isIP } from 'node:net'
 import fc from 'fast-check'
 import { readServerName } from '../../node/ingress/proxy/doors/client-hello.ts'
 import { readProxyHeader } from '../../node/ingress/proxy/doors/proxy-protocol.ts'
+import { RawTargets } from '../../node/ingress/proxy/doors/raw-targets.ts'
 import { bytesOf, choice, forMutations, sequence, several, someBytes, variableName } from './inputs.ts'
 import { forAll, itHolds } from './properties.ts'
 
@@ -31,8 +32,27 @@ const hellos = {
   tokens: ['\0', '\xff', '\x16\x03\x01\0\0'],
 }
 
+const requests = {
+  valid: sequence(choice('GET', '\r\nPOST'), ' /', binaryText, '\xc3\xa4 HTTP/1.1\r\nA: \xc3\xb6\r\n\r\n', binaryText),
+  tokens: [' ', '\r\n', '\n', '\0', '\xff', 'GET /'],
+}
+
 describe('parsers / HTTP requests', () => {
   itHolds({
+    'masks only bytes above ASCII in the target, wherever a chunk ends': forMutations(requests, (input) => {
+      const text = bytesOf(input).toString('latin1')
+      const [, before = '', target = ''] = /^([\r\nA-Z-]* )([!-\xff]*)/.exec(text) ?? []
+      const masked = target.replace(/[\x80-\xff]/g, '_')
+      for (const size of [1, 7, Math.max(1, text.length)]) {
+        const bytes = bytesOf(text)
+        const targets = new RawTargets()
+        for (let at = 0; at < bytes.length; at += size) targets.mask(bytes.subarray(at, at + size))
+        equal(bytes.toString('latin1'), before + masked + text.slice(before.length + target.length))
+        const request = { url: masked, complete: true }
+        ok(targets.restore(request))
+        equal(request.url, target)
+      }
+    }),
     'takes only an address from a PROXY header, and no byte after it': forMutations(proxyHeaders, (text) => {
       const header = readProxyHeader(bytesOf(text))
       if (typeof header === 'string') return

@@ -5,7 +5,7 @@
 // Source: Gateway API reference, HTTPRouteRule and GRPCRouteRule (`matches`, precedence), HTTPPathModifier,
 // HTTPRequestRedirectFilter.
 import { beginningOf, patternOf } from '../model/gateway/patterns.ts'
-import { afterPrefix } from '../model/ingress/paths.ts'
+import { afterPrefix, encodeRawBytes } from '../model/ingress/paths.ts'
 import { valuesOf } from './forwarding.ts'
 import type {
   CallMatch,
@@ -194,7 +194,7 @@ export function findRule(index: RuleIndex, port: number, host: string, asked: As
   const { target, path = pathOf(target) } = asked
   let query: URLSearchParams | undefined
   const parameters = (): URLSearchParams =>
-    (query ??= new URLSearchParams(target.split('#', 1)[0]?.slice(pathOf(target).length)))
+    (query ??= new URLSearchParams(encodeRawBytes(target.replace(/#.*/s, '').slice(pathOf(target).length))))
   const all = gateways.map((siblings) => listeningFor(siblings, hosts))
   for (const one of hosts) {
     const found = all.flatMap(

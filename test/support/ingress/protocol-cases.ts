@@ -29,7 +29,8 @@ export interface ProtocolCase {
   readonly expected: unknown
 }
 
-const asBytes = (unicode: string): string => Buffer.from(unicode).toString('latin1')
+/** Text as HTTP's parsers hand it over: a character for each byte of its UTF-8. */
+export const asBytes = (unicode: string): string => Buffer.from(unicode).toString('latin1')
 const disposition = asBytes('attachment; filename="отчёт März.pdf"')
 const cookies = Array.from({ length: 5 }, (_, index) => `c${index}=${'x'.repeat(3_900)}`)
 const manyHeaders = Object.fromEntries(Array.from({ length: 150 }, (_, index) => [`x-${index}`, 'a']))
@@ -56,7 +57,7 @@ function withHeaders(status: number, headers: CaseRequest['headers']): Handler {
 /** By their titles. */
 export const protocolCases: { readonly [title: string]: ProtocolCase } = {
   'an encoded URL': { request: { path: '/a%2Fb?q=%C3%A4' }, serve: echoUrl, expected: '200 /a%2Fb?q=%C3%A4' },
-  'a URL in plain UTF-8': { request: { path: asBytes('/?q=ä') }, serve: echoUrl, expected: '200 /?q=ä' },
+  'a URL in plain UTF-8': { request: { path: asBytes('/ö?q=ä') }, serve: echoUrl, expected: '200 /ö?q=ä' },
   'a method of WebDAV': { request: { ...post, method: 'PROPFIND' }, serve: echoBody, expected: '200 abc' },
   'an unregistered method': { request: { ...post, method: 'BAN' }, serve: echoBody, expected: '200 abc' },
   'a download with a name outside ASCII': {

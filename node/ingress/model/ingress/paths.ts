@@ -70,6 +70,10 @@ export function asAscii(text: string): string {
   return text.replace(/[^!-~]+/g, (found) => Array.from(new TextEncoder().encode(found), encodedByte).join(''))
 }
 
+/** Text from a request, a character for each byte, with the bytes above ASCII percent-encoded. */
+export const encodeRawBytes = (text: string): string =>
+  text.replace(/[\x80-\xff]/g, (found) => encodedByte(found.charCodeAt(0)))
+
 /** The normal form of a path that a rule names. */
 export const normalPath = (path: string): string => merged(respelled(asAscii(path)))
 

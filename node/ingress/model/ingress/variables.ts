@@ -1,5 +1,6 @@
 // The variables of nginx that annotations may use in URLs, paths and headers, such as `$host` and `$1`. Pure.
 // Source: nginx documentation, ngx_http_core_module, "Embedded Variables".
+import { encodeRawBytes } from './paths.ts'
 
 /** What variables are made of. */
 export interface RequestFacts {
@@ -28,7 +29,7 @@ const variables = new Map<string, (facts: RequestFacts) => string>([
   ['best_http_host', ({ authority }) => authority],
   ['request_method', ({ method }) => method],
   ['request_uri', ({ target }) => target],
-  ['escaped_request_uri', ({ target }) => encodeURIComponent(target)],
+  ['escaped_request_uri', ({ target }) => encodeRawBytes(target.replace(/[^\x80-\xff]+/g, encodeURIComponent))],
   ['uri', ({ path }) => path],
   ['args', ({ target }) => queryOf(target)],
   ['query_string', ({ target }) => queryOf(target)],

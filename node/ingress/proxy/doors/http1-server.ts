@@ -6,6 +6,7 @@ import { ingressBodyBytesPerSecond, ingressHeaderBytes } from '../../../network/
 import { type Exchange, Exchange1, type Fields, hasBody, Upgrade } from '../exchange.ts'
 import type { IngressTimes } from '../times.ts'
 import type { Connection } from './clients.ts'
+import { RawTargets } from './raw-targets.ts'
 
 /** A connection on which more requests wait for an earlier one is closed. node:http sets no bound. */
 export const maxPipelinedRequests = 128
@@ -21,6 +22,9 @@ export interface Http1Deps {
 /** An open connection. */
 interface Client {
   readonly connection: Connection
+  readonly targets: RawTargets
+  /** Listens to the socket's data for as long as that is HTTP. */
+  readonly mask: (chunk: Buffer) => void
   /** Each starts a request. The first is under way. */
   readonly requests: (() => void)[]
   /** Closes the connection unless it has a request. node:http does that only in a server that listens. */
@@ -71,12 +75,14 @@ export class Http1Server {
       else this.#closeIfIdle(socket)
     })
     this.#server.on('request', (incoming, outgoing) => {
-      this.#enqueue(incoming.socket, (client) => this.#start(client, incoming, outgoing))
+      this.#enqueue(incoming, (client) => this.#start(client, incoming, outgoing))
     })
     this.#server.on('upgrade', (incoming, socket, head) => {
       socket.on('error', () => socket.destroy())
+      const client = this.#clients.get(incoming.socket)
+      if (client !== undefined) socket.off('data', client.mask)
       if (head.length > 0) socket.unshift(head)
-      this.#enqueue(incoming.socket, ({ connection }) => {
+      this.#enqueue(incoming, ({ connection }) => {
         deps.asked(new Upgrade(incoming, connection), incoming.rawHeaders)
       })
     })
@@ -84,11 +90,14 @@ export class Http1Server {
 
   /** Reads requests from the socket, beginning with the bytes that were put back into it. */
   accept(socket: Socket, connection: Connection): void {
-    const client: Client = { connection, requests: [], deadline: this.#deadline(socket, this.#times.headersMs) }
+    const targets = new RawTargets()
+    const mask = (chunk: Buffer): void => targets.mask(chunk)
+    const deadline = this.#deadline(socket, this.#times.headersMs)
+    const client: Client = { connection, targets, mask, requests: [], deadline }
     this.#clients.set(socket, client)
     socket.once('close', () => clearTimeout(client.deadline))
     this.#server.emit('connection', socket)
-    socket.resume()
+    socket.prependListener('data', mask).resume()
   }
 
   #deadline(socket: Socket, afterMs: number): NodeJS.Timeout {
@@ -100,9 +109,11 @@ export class Http1Server {
   }
 
   /** A pipelined request must see what those before it have changed. */
-  #enqueue(socket: Socket, start: (client: Client) => void): void {
+  #enqueue(incoming: IncomingMessage, start: (client: Client) => void): void {
+    const { socket } = incoming
     const client = this.#clients.get(socket)
     if (client === undefined || client.requests.length > maxPipelinedRequests) return void socket.destroy()
+    if (!client.targets.restore(incoming)) return void socket.destroy()
     client.requests.push(() => start(client))
     if (client.requests.length === 1) start(client)
   }

@@ -1,6 +1,7 @@
 // What becomes of a request that a rule of a Gateway has: it is refused, sent elsewhere, or passed to a backend with
 // the rule's changes. Pure: the chance that picks a backend is passed in. Source: Gateway API reference, Listener
 // (`hostname`), HTTPRouteRule, GRPCRouteRule.
+import { encodeRawBytes } from '../../model/ingress/paths.ts'
 import { crossOriginEdits, crossOriginHeaders, isPreflight } from '../cross-origin.ts'
 import { edited } from '../forwarding.ts'
 import { type Candidate, editedTarget, isMisdirected, locationOf, type RuleIndex, shareOf } from '../gateway-rules.ts'
@@ -51,7 +52,8 @@ export function wayOfRule(found: Candidate, asked: Question, chance: () => numbe
     return answer(204, '', edited(allowed, target?.answerEdits ?? answerEdits))
   if (redirect !== undefined) {
     const location = locationOf(redirect, asked, found.match)
-    return answer(redirect.status, `It is at ${location}`, edited(['Location', location, ...allowed], answerEdits))
+    const why = `It is at ${encodeRawBytes(location)}`
+    return answer(redirect.status, why, edited(['Location', location, ...allowed], answerEdits))
   }
   if (target === undefined) return failed(found, 500, fault ?? 'No backend of the rule has a weight.')
   const rewritten = path === undefined ? {} : { target: editedTarget(asked.target, path, found.match) }

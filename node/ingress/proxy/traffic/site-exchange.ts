@@ -1,6 +1,7 @@
 // Applies the options of a route to an exchange: the request ID, HSTS, compression and the access log.
 import { randomUUID } from 'node:crypto'
 import { PassThrough, type Transform, type Writable } from 'node:stream'
+import { encodeRawBytes } from '../../model/ingress/paths.ts'
 import type { SiteOptions } from '../../model/ingress/site-options.ts'
 import type { AccessEntry } from '../../model/traffic/types.ts'
 import { type Exchange, type Fields, flow } from '../exchange.ts'
@@ -100,7 +101,8 @@ export class SiteExchange extends CountedExchange {
     if (options.accessLog === false) return
     // Query strings often hold tokens, and a referer has that of the previous page.
     const shown = (url: string): string => (options.accessLog === 'with-query' ? url : url.replace(/[?#].*/s, ''))
-    const header = (name: string): string | undefined => valuesOf(this.headers, name)[0]?.slice(0, maxChars.header)
+    const header = (name: string): string | undefined =>
+      valuesOf(this.headers, name).map(encodeRawBytes)[0]?.slice(0, maxChars.header)
     const referer = header('referer')
     log({
       v: 1,
@@ -109,7 +111,7 @@ export class SiteExchange extends CountedExchange {
       host: hostName(this.client.host).slice(0, maxChars.host),
       client: this.client.address,
       method: this.method.slice(0, maxChars.method),
-      path: shown(this.target).slice(0, maxChars.path),
+      path: shown(encodeRawBytes(this.target)).slice(0, maxChars.path),
       status: this.status,
       bytes: this.#bytes,
       durationMs: Math.round(performance.now() - this.startMs),

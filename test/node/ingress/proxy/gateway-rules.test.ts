@@ -45,6 +45,11 @@ function finder(routes: readonly GatewayRoute[], listeners = [listener('')]) {
 }
 
 describe('ingress / proxy / gateway rules', () => {
+  it('matches a parameter in UTF-8, encoded or not', () => {
+    const find = finder([route([''], { named: { parameters: [{ name: 'q', value: 'ä', isPattern: false }] } })])
+    deepEqual([find('a.test', '/?q=%C3%A4'), find('a.test', '/?q=\xc3\xa4')], ['named', 'named'])
+  })
+
   it('exact paths go before patterns, these before prefixes, longer ones first, then method, headers, parameters and age', () => {
     const find = finder([
       route([''], {

@@ -3,9 +3,9 @@ import { deepEqual } from 'node:assert/strict'
 import type { IngressSite } from '../../../support/ingress/ingress-site.ts'
 import { deviating, deviationsOf, protocolCases, startProtocolSite } from '../../../support/ingress/protocol-cases.ts'
 
-/** node:http refuses these, in the proxy and in the backends of this test. docs/ingress.md says so. */
+/** node:http refuses both in the backends of this test, and the second in the proxy too. docs/ingress.md says so. */
 const documented: { readonly [title: string]: object } = {
-  'a URL in plain UTF-8': deviating(/http/, '400 '),
+  'a URL in plain UTF-8': deviating(/to http/, '400 '),
   'an unregistered method': deviating(/http/, '400 '),
 }
 
