@@ -123,6 +123,7 @@ export class Monitor {
   async #round(): Promise<void> {
     const { ownProblems, view, clock } = this.#deps
     const replica = this.#replica
+    this.#deps.refreshAddresses?.().catch((error: unknown) => this.#failed(error))
     const own = (await ownProblems().catch((error: unknown) => this.#failed(error))) ?? []
     // The reporter may run an earlier version.
     replica.ownProblems = asRecorded(own, replica.history, clock.wallMs())

@@ -1,5 +1,6 @@
 // Connects a monitor to a full peer: its state, its view of the others, its questions and its control routes. The
 // explanations are loaded only by the peer that reports, and the code that sends with the first message.
+import { lookup } from 'node:dns/promises'
 import type { PeerId } from '../../protocol/base/ids.ts'
 import type { PeerRecord } from '../../protocol/engine/types.ts'
 import { rehearsalIn } from '../backup/state/objects.ts'
@@ -18,6 +19,7 @@ import { rebootFindings } from '../upgrade/reboots/findings.ts'
 import { readReboots } from '../upgrade/reboots/records.ts'
 import { historyChecks } from './history-checks.ts'
 import { historyFile, jsonIn } from './history-file.ts'
+import type { KnownAddresses } from './known-addresses.ts'
 import { machineChecks } from './machine-checks.ts'
 import { type Receiver, receiverNamespace, receiverPrefix, receiversIn } from './model/receivers.ts'
 import { Monitor } from './monitor.ts'
@@ -88,6 +90,27 @@ async function examine(parts: PeerParts): Promise<Findings> {
   return [...reboots, ...ofPeers.findings, ...ofTunnel.findings, ...ofNetwork]
 }
 
+function senderOf(parts: PeerParts): Pick<MonitorDeps, 'send' | 'refreshAddresses'> {
+  let known: Promise<KnownAddresses> | undefined
+  async function open(): Promise<KnownAddresses> {
+    const module = await import('./known-addresses.ts')
+    const file = new DataDirectory(parts.dataDirectory).receiverAddresses
+    return new module.KnownAddresses({
+      file,
+      clock: parts.clock,
+      logger: parts.logger,
+      resolve: (host) => lookup(host, { all: true }),
+    })
+  }
+  return {
+    send: async (...what) => (await import('./sending.ts')).send(...what, (await (known ??= open())).lookup),
+    refreshAddresses: async () => {
+      const receivers = storedReceivers(parts)
+      if (receivers.length > 0 || known !== undefined) await (await (known ??= open())).refresh(receivers)
+    },
+  }
+}
+
 function monitorDeps(parts: PeerParts): MonitorDeps {
   const { peer, clock, logger, dataDirectory, sites } = parts
   const common = { self: peer.identity.file.name, clock, view: () => viewOf(peer) }
@@ -102,7 +125,7 @@ function monitorDeps(parts: PeerParts): MonitorDeps {
     ownProblems: async () => [...(await ofHistory.problems()), ...(await ofMachine())],
     lostQuorum: ofHistory.lostQuorum,
     receivers: () => storedReceivers(parts),
-    send: async (...what) => (await import('./sending.ts')).send(...what),
+    ...senderOf(parts),
     survey: async () => {
       const { hasSites, surveyor } = await import('./survey.ts')
       if (checkSites === undefined && sites !== undefined && hasSites(parts))

@@ -2,7 +2,7 @@
 // credentials or the server's own words, which may repeat them.
 import { once } from 'node:events'
 import { type IncomingMessage, STATUS_CODES } from 'node:http'
-import { connect } from 'node:net'
+import { connect, type LookupFunction } from 'node:net'
 import { unescape } from 'node:querystring'
 import { fieldOf } from '../base/control.ts'
 import { messageOf } from '../base/errors.ts'
@@ -33,7 +33,13 @@ async function whyIgnored(answer: IncomingMessage): Promise<string> {
   return ignoredPings.get(body.trim()) ?? ''
 }
 
-async function sendHttp(receiver: ReceiverSettings, message: Message, signal: AbortSignal): Promise<string> {
+/** How a receiver is reached, and when that is given up. */
+interface Dialing {
+  readonly signal: AbortSignal
+  readonly lookup: LookupFunction | undefined
+}
+
+async function sendHttp(receiver: ReceiverSettings, message: Message, dialing: Dialing): Promise<string> {
   const { url, body } = postFor(receiver.type, new URL(receiver.url), message)
   const credentials = Buffer.from(unescape(`${url.username}:${url.password}`)).toString('base64')
   const headers = {
@@ -47,14 +53,14 @@ async function sendHttp(receiver: ReceiverSettings, message: Message, signal: Ab
   }
   const request = receiver.type === 'ping' ? { headers } : post
   const target = new URL(url.origin + url.pathname + url.search)
-  const answer = await askOutside(target, { ...request, ca: receiver.ca, signal })
+  const answer = await askOutside(target, { ...request, ...dialing, ca: receiver.ca })
   const { statusCode = 0 } = answer
   if (statusCode === 200 && receiver.type === 'ping') return whyIgnored(answer)
   answer.destroy()
   return statusCode >= 200 && statusCode < 300 ? '' : `HTTP ${statusCode} ${STATUS_CODES[statusCode] ?? ''}`.trim()
 }
 
-async function sendMail(receiver: ReceiverSettings, message: Message, signal: AbortSignal): Promise<void> {
+async function sendMail(receiver: ReceiverSettings, message: Message, { signal, lookup }: Dialing): Promise<void> {
   const { createTransport } = await import('nodemailer')
   const url = new URL(receiver.url)
   const host = bareHost(url)
@@ -64,7 +70,7 @@ async function sendMail(receiver: ReceiverSettings, message: Message, signal: Ab
   const login = { requireTLS: true, auth: { user: unescape(url.username), pass: unescape(url.password) } }
   const tls = { ca: receiver.ca || machineAuthorities() }
   // The library cannot abort a delivery, but the owner of its socket can.
-  const connection = connect({ host, port })
+  const connection = connect({ host, port, lookup })
   try {
     await once(connection, 'connect', { signal })
     const broken = new Promise((_, reject) => connection.on('error', reject))
@@ -93,12 +99,17 @@ function describeFailure(error: unknown): string {
 }
 
 /** Resolves with the reason for the failure, or with an empty text if the receiver has accepted. */
-export async function send(receiver: ReceiverSettings, message: Message, signal: AbortSignal): Promise<string> {
+export async function send(
+  receiver: ReceiverSettings,
+  message: Message,
+  signal: AbortSignal,
+  lookup?: LookupFunction,
+): Promise<string> {
   const fault = faultOf(receiver)
   if (fault !== undefined) return fault
   try {
-    if (receiver.type !== 'mail') return await sendHttp(receiver, message, signal)
-    await sendMail(receiver, message, signal)
+    if (receiver.type !== 'mail') return await sendHttp(receiver, message, { signal, lookup })
+    await sendMail(receiver, message, { signal, lookup })
     return ''
   } catch (error) {
     return signal.aborted ? 'no answer in time' : describeFailure(error)

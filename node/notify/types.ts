@@ -44,6 +44,8 @@ export interface MonitorDeps {
   /** Why there is no quorum, if that is more than missing nodes. */
   readonly lostQuorum?: () => Promise<Problem | undefined>
   readonly receivers: () => readonly Receiver[]
+  /** As in known-addresses.ts. Every peer does it, since any may have to send. */
+  readonly refreshAddresses?: () => Promise<void>
   /** As in sending.ts. */
   readonly send: (receiver: Receiver, message: Message, signal: AbortSignal) => Promise<string>
 }

@@ -81,6 +81,11 @@ export class DataDirectory {
     return join(this.path, 'problems.json')
   }
 
+  /** The last addresses of the receivers of notifications. */
+  get receiverAddresses(): string {
+    return join(this.path, 'receiver-addresses.json')
+  }
+
   /** The audit log of this peer's API server. */
   get audit(): string {
     return join(this.path, 'audit')
@@ -174,7 +179,8 @@ export class DataDirectory {
   #removeHeld(next: Standing): void {
     // Nobody else has this machine's audit log and access log, so they stay for as long as the machine is trusted.
     const audit = isTrusted(next) ? [] : [this.audit, join(this.path, 'access-log')]
-    for (const path of [this.incoming, this.#condemned, this.journal, this.problems, ...audit]) rmSync(path, { recursive: true, force: true })
+    const held = [this.incoming, this.#condemned, this.journal, this.problems, this.receiverAddresses, ...audit]
+    for (const path of held) rmSync(path, { recursive: true, force: true })
     this.firstTransactionDone()
     this.#keepIncarnations([])
   }
@@ -269,6 +275,7 @@ export class DataDirectory {
     for (const name of ['cluster.json', 'first-transaction.json', 'peer.key', 'peer.key.next', 'joins-anew', 'proposal-counter', 'certificates', 'kubelet', 'state-incoming', 'journal', 'problems.json', 'access-log', 'tunnel.json']) {
       rmSync(join(this.path, name), { recursive: true, force: true })
     }
+    rmSync(this.receiverAddresses, { force: true })
     this.#keepIncarnations([])
     syncDirectory(realFileCalls, this.path)
     rmSync(join(this.path, 'has-left'), { force: true })

@@ -78,6 +78,7 @@ export const declaredPackages: Readonly<Record<string, readonly string[]>> = {
   'e2e-power-cuts': powerCuts,
   'e2e-registry': ['docker-registry'],
   'e2e-lost-laptop': sshServer,
+  'e2e-own-resolver.long': ['dnsmasq-base', 'python3-aiosmtpd'],
   'e2e-running': [...sshServer, 'git', 'openssl'],
   'e2e-start': sshServer,
   'e2e-uptime': powerCuts,

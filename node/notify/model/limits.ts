@@ -39,6 +39,11 @@ export const sendTimeoutMs = 20_000
 export const retry = { firstMs: minuteMs, maxMs: 2 * minuteMs } as const
 /** A receiver is not told of problems that ended longer ago. */
 export const lateDeliveryMs = dayMs
+/**
+ * A receiver's host is looked up every `refreshMs`, or `retryMs` after a failure. A delivery takes that answer if the
+ * resolver fails, or is silent for `patienceMs`. After `maxAgeMs` it fails instead: the address may have a new owner.
+ */
+export const knownAddresses = { refreshMs: 60 * minuteMs, retryMs: minuteMs, patienceMs: 3_000, maxAgeMs: 7 * dayMs }
 /** `shoal notify add` refuses more. */
 export const maxReceivers = 20
 /** The interval of a ping. */

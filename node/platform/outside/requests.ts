@@ -8,6 +8,7 @@ import {
   type RequestOptions,
 } from 'node:http'
 import { Agent as SecureAgent, request as secureRequest } from 'node:https'
+import type { LookupFunction } from 'node:net'
 import { Readable } from 'node:stream'
 import { createSecureContext } from 'node:tls'
 import { urlToHttpOptions } from 'node:url'
@@ -81,6 +82,8 @@ export interface OutsideRequest {
   readonly signal?: AbortSignal | undefined
   /** PEM; the machine's authorities if it is empty or missing. */
   readonly ca?: string | undefined
+  /** Finds the server's addresses, in place of the machine's resolver. */
+  readonly lookup?: LookupFunction | undefined
 }
 
 /**
@@ -89,7 +92,7 @@ export interface OutsideRequest {
  */
 export async function askOutside(
   url: URL,
-  { method, headers, body, signal, ca }: OutsideRequest,
+  { method, headers, body, signal, ca, lookup }: OutsideRequest,
 ): Promise<IncomingMessage> {
   const route = await routeTo(url, ca)
   signal?.throwIfAborted()
@@ -97,7 +100,7 @@ export async function askOutside(
     // While a proxy is silent, Node tells of an abort only when it has a connection.
     const giveUp = (): void => reject(signal?.reason)
     signal?.addEventListener('abort', giveUp, { once: true })
-    const sent = route.request({ ...urlToHttpOptions(url), method, headers, signal }, resolve)
+    const sent = route.request({ ...urlToHttpOptions(url), method, headers, signal, lookup }, resolve)
     sent.on('error', (error) => reject(route.explain(error)))
     sent.on('close', () => signal?.removeEventListener('abort', giveUp))
     sent.end(body)
