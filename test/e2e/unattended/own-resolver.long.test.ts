@@ -1,7 +1,7 @@
 // The only resolver of a node is a Pod of its cluster: dnsmasq, which Pi-hole is built on. Its outage is reported.
 import { equal, match, rejects } from 'node:assert/strict'
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
-import { cpSync, existsSync, readFileSync } from 'node:fs'
+import { cpSync, existsSync, readFileSync, realpathSync } from 'node:fs'
 import { join } from 'node:path'
 import { buildImage, busyboxRecipe, type ImageRecipe } from '../../../node/cli/machines/images.ts'
 import { TestCluster } from '../../support/clusters/cluster.ts'
@@ -15,7 +15,7 @@ const recipe: ImageRecipe = {
   finish: (root) => {
     busyboxRecipe.finish(root)
     const libraries = execFileSync('ldd', [dnsmasq], { encoding: 'utf8' }).match(/\/\S+/g) ?? []
-    for (const file of [dnsmasq, ...libraries]) cpSync(file, join(root, file), { dereference: true })
+    for (const file of [dnsmasq, ...libraries]) cpSync(realpathSync(file), join(root, file))
   },
 }
 

@@ -2,7 +2,7 @@
 // Pure.
 // Sources: ingress-nginx documentation, "Annotations"; nginx documentation, `rewrite`.
 import { challengePrefix } from '../../model/challenges.ts'
-import { readTarget } from '../../model/ingress/paths.ts'
+import { encodeRawBytes, readTarget } from '../../model/ingress/paths.ts'
 import type { Cors } from '../../model/ingress/settings.ts'
 import { expanded, queryOf, type RequestFacts } from '../../model/ingress/variables.ts'
 import type { Fields } from '../exchange.ts'
@@ -13,7 +13,7 @@ import type { Policy } from './policy.ts'
 /** Sends the client elsewhere. */
 export const redirectTo = (status: number, location: string): OwnAnswer => ({
   status,
-  why: `It is at ${location}`,
+  why: `It is at ${encodeRawBytes(location)}`,
   headers: ['Location', location],
 })
 
