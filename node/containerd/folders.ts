@@ -12,6 +12,15 @@ export interface ContainerdFolders {
   readonly cniConfigurations: string
 }
 
+/** Of an installed node, where the system may have a containerd too. */
+export const installedFolders: ContainerdFolders = {
+  root: '/var/lib/shoal-containerd',
+  state: '/run/shoal-containerd',
+  socket: '/run/shoal-containerd/containerd.sock',
+  runcState: '/run/shoal-containerd/runc',
+  cniConfigurations: '/var/lib/shoal/cni',
+}
+
 /** The containerd namespace of Kubernetes. */
 export const namespace = 'k8s.io'
 

@@ -3,7 +3,9 @@ import type { DoctorReport } from '../base/control.ts'
 import { onNodes, type ReportedFinding, warning } from '../base/findings/finding.ts'
 import { portableFormat, repositoriesOf } from '../copies/api.ts'
 import type { Node, PersistentVolume } from '../objects/generated/core-v1.ts'
+import { surveyLxc } from '../programs/lxc.ts'
 import { programFindings, someNames } from '../programs/model/findings.ts'
+import { lxcFindings, lxcLacksOf } from '../programs/model/lxc.ts'
 import { restartFindings } from '../programs/model/restarts.ts'
 import { hasOldRestic, versionsOf } from '../programs/model/versions.ts'
 import { surveyPrograms } from '../programs/survey.ts'
@@ -35,6 +37,7 @@ export function withPrograms(
   })
   const findings = [
     ...report.findings,
+    ...lxcFindings(nodes.map((node) => ({ machine: nameOf(node), lacks: lxcLacksOf(node) }))),
     ...programFindings(programs),
     ...restartFindings(nodes),
     ...formatFindings(nodes, volumes),
@@ -45,5 +48,7 @@ export function withPrograms(
 /** With this machine's own programs, for one that does not see the Nodes. A witness needs few of them. */
 export async function withOwnPrograms(report: DoctorReport, machine: string, runsPods: boolean): Promise<DoctorReport> {
   const programs = [{ machine, versions: await surveyPrograms() }]
-  return { ...report, findings: [...report.findings, ...(runsPods ? programFindings(programs) : [])], programs }
+  if (!runsPods) return { ...report, programs }
+  const ofLxc = lxcFindings([{ machine, lacks: (await surveyLxc())?.lacks ?? [] }])
+  return { ...report, findings: [...report.findings, ...ofLxc, ...programFindings(programs)], programs }
 }

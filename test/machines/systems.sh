@@ -4,6 +4,7 @@
 #   rented     Debian 13 with Docker and an enabled ufw; apt has yet to install what Shoal needs
 #   arm64      Debian 12 for arm64, with the programs that Shoal needs
 #   outdated   Debian 12 with those programs, needrestart and a firewall; its disk has the packages of later releases
+#   lxc        Debian 13 with LXC, and the files of the containers m2 (unprivileged) and m3, which have those programs
 system=${SYSTEM:-prepared}
 network=192.168.77
 release=trixie
@@ -34,6 +35,10 @@ case $system in
     # Two emulated nodes that upgrade at once would otherwise miss their heartbeats, and count each other as failed.
     clock_divisor=4
     packages=("${for_shoal[@]}" needrestart)
+    offered=(busybox-static)
+    ;;
+  lxc)
+    packages=("${for_shoal[@]}" natpmpc miniupnpc apparmor lxc lxcfs uidmap)
     offered=(busybox-static)
     ;;
   *) echo "SYSTEM must be one of those at the top of systems.sh" >&2; exit 2 ;;
@@ -161,6 +166,38 @@ offer_release() {
   done
   (cd "$repository" && dpkg-scanpackages . > Packages)
   rm -r "$work"
+}
+
+make_lxc() {
+  bootstrap minbase
+  systemctl_there enable systemd-networkd
+  systemctl_there disable containerd lxc lxc-net lxc-monitord
+  # The containers are copies of the machine, and are reached like machines.
+  install -D -m 600 key.pub root/root/.ssh/authorized_keys
+  : > root/etc/machine-id
+  configure_network
+  hasten_boot
+  local name owner unit
+  rm -rf containers
+  for name in m2 m3; do
+    mkdir -p "containers/$name/rootfs"
+    rsync -a --exclude={/boot,/usr/lib/modules,/srv}/'*' root/ "containers/$name/rootfs"
+    echo "$name" > "containers/$name/rootfs/etc/hostname"
+  done
+  for owner in $(find containers/m2/rootfs -printf '%U:%G\n' | sort -u); do
+    chown -hR --from="$owner" "$((${owner%:*} + 100000)):$((${owner#*:} + 100000))" containers/m2/rootfs
+  done
+  mv containers/* root/var/lib/lxc
+  rmdir containers
+  echo root:100000:65536 | tee root/etc/subuid > root/etc/subgid
+  # A bridge as on Proxmox. It has the MAC address of m1, and so gets its IP address.
+  printf '%s\n' '[NetDev]' Name=vmbr0 Kind=bridge MACAddress=52:54:00:00:00:01 > root/etc/systemd/network/0.netdev
+  printf '%s\n' '[Match]' Driver=virtio_net '[Network]' Bridge=vmbr0 > root/etc/systemd/network/0.network
+  # The machine only lends its /opt/shoal to the containers.
+  for unit in shoal.service.d shoal-.service.d; do
+    mkdir "root/etc/systemd/system/$unit"
+    printf '%s\n' '[Unit]' ConditionVirtualization=container > "root/etc/systemd/system/$unit/off.conf"
+  done
 }
 
 configure_network() {

@@ -38,7 +38,7 @@ function unlessUnconnected(kubectl: () => string): string | undefined {
 /** What the machines are like; machines.sh has the defaults. */
 export interface MachineOptions {
   /** See systems.sh. */
-  readonly system?: 'prepared' | 'rented' | 'arm64' | 'outdated'
+  readonly system?: 'prepared' | 'rented' | 'arm64' | 'outdated' | 'lxc'
   readonly cores?: number
   readonly memoryMiB?: number
 }
@@ -147,6 +147,12 @@ export class WholeMachines {
   /** Reboots a machine of the system `outdated` into the newest kernel that it has installed. */
   async reboot(name: string): Promise<void> {
     await this.#scriptAsync(['reboot', name])
+  }
+
+  /** Waits for a container that a machine of the system `lxc` has started, and treats it as a machine from now on. */
+  async addContainer(name: string): Promise<void> {
+    await eventually(`${name} to answer`, () => this.runAsync(name, 'true').catch(() => undefined), 600_000)
+    this.#names.push(name)
   }
 
   /** Installs Shoal from the second disk. */

@@ -58,6 +58,7 @@ export const declaredPackages: Readonly<Record<string, readonly string[]>> = {
   'e2e-clocks.long': ['faketime'],
   'e2e-conda-docker': ['docker.io'],
   'e2e-conda-ingress': ['haproxy'],
+  'e2e-conda-labels': ['docker.io'],
   'e2e-conda-proxy': ['sudo', 'tinyproxy-bin'],
   'e2e-conda-receivers': ['python3-aiosmtpd'],
   'e2e-conda-strangers': ['tmux'],
@@ -84,6 +85,7 @@ export const declaredPackages: Readonly<Record<string, readonly string[]>> = {
   'e2e-uptime': powerCuts,
   'e2e-year': ['xfsprogs'],
   'machines-arm64': ['kmod', 'qemu-system-arm'],
+  'machines-lxc': ['curl', 'rsync'],
   'machines-start': [...sshServer, ...builder],
 }
 

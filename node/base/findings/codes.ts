@@ -52,6 +52,7 @@ export const findingCodes = {
     'program-restart-failed': 'A program that was replaced on disk does not work since its restart.',
     'program-restart-held': 'A program was replaced on disk, and cannot be restarted yet.',
     'program-unusable': 'A program that Shoal needs is missing, broken or too old.',
+    'lxc-setting-missing': 'The node is an LXC container that lacks a setting.',
     'reboot-failed': "The node's scheduled reboot failed.",
     'reboot-overdue': 'The node is not back from its reboot, which blocks the reboots of others.',
   },

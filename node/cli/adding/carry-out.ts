@@ -26,8 +26,11 @@ export interface Means {
   readonly report: (error: ShoalError) => void
 }
 
-/** The tags of lines that explain a long wait: machine.sh gives the launcher one, and `shoal join` has its own. */
-const worthTelling = /^(?:shoal-progress: |(?=waiting: ))(.*)/
+/**
+ * The tags of lines that explain a long wait: machine.sh gives the launcher one, and `shoal join` has its own.
+ * `shoal install` warns of what an LXC container lacks.
+ */
+const worthTelling = /^(?:shoal-progress: |(?=waiting: |warning: the LXC ))(.*)/
 
 /** Does the work for all items, for some at a time; answers in their order. */
 export async function severalAtOnce<Item, Result>(

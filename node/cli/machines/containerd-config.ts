@@ -23,15 +23,6 @@ export const machineFolders: ContainerdFolders = {
   cniConfigurations: '/var/lib/shoal/cni',
 }
 
-/** Of an installed node, where the system may have a containerd too. */
-export const installedFolders: ContainerdFolders = {
-  root: '/var/lib/shoal-containerd',
-  state: '/run/shoal-containerd',
-  socket: '/run/shoal-containerd/containerd.sock',
-  runcState: '/run/shoal-containerd/runc',
-  cniConfigurations: '/var/lib/shoal/cni',
-}
-
 /** The `runc` for who may make no control groups. `main` is the program's main file, beside whose folders it lies. */
 export const runcWithoutGroups = (main: string): string => join(dirname(main), 'cli/machines/runc-without-groups.sh')
 

@@ -4,6 +4,8 @@ import { existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { dnsServerPort } from '../../objects/services/fixed-addresses.ts'
 import { requireDnsPort } from '../../platform/kernel/dns-port.ts'
+import { surveyLxc } from '../../programs/lxc.ts'
+import { lxcLines } from '../../programs/model/lxc.ts'
 import { badArgument } from '../errors.ts'
 import { makeBundle, peerPackages } from '../installing/bundle.ts'
 import { makeDebianPackage } from '../installing/debian-package.ts'
@@ -36,6 +38,9 @@ export const installVerb = defineVerb({
   run: async (context, _args, flags) => {
     const root = rootOf('install', flags.root)
     if (root === '/') await requireDnsPort(dnsServerPort)
+    // First, since what is lacking may be why a later step fails.
+    const container = root === '/' ? await surveyLxc() : undefined
+    for (const line of container === undefined ? [] : lxcLines(container)) context.out(line)
     const progress = lineProgress(context.out, () => performance.now())
     const cniPlugins = pluginFolders.find((folder) => existsSync(join(folder, 'bridge'))) ?? pluginFolders[0]
     const options = { project: projectOf(context), node: context.node, root, cniPlugins }
