@@ -42,7 +42,7 @@ describe('notify / known addresses', () => {
   const start = (): KnownAddresses => new KnownAddresses({ file: file(), clock, logger: silentLogger, resolve })
   const find = (known: KnownAddresses): Promise<unknown> => promisify(known.lookup)('Mail.test.', {})
 
-  it("prefers the resolver's answer, and takes the last one if it fails or is silent, also after a restart", async () => {
+  it("prefers the resolver's answer, and takes the stored one if it fails or is silent", async () => {
     await start().refresh(receivers)
     equal(readFileSync(file(), 'utf8'), '{"hosts":[{"host":"mail.test","addresses":["192.0.2.1"],"atMs":1000}]}')
     const known = start()
