@@ -200,6 +200,7 @@ export const areas: readonly Area[] = [
     ],
     tests: [
       'test/node/ingress/proxy/annotated/{gate-guards,hashes,passwords}.test.ts',
+      'test/node/deploy/convert/labels.test.ts',
       'test/node/ingress/proxy/doors/clients.test.ts',
       'test/node/ingress/model/ingress/*.test.ts',
     ],
