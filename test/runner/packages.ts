@@ -59,7 +59,6 @@ export const declaredPackages: Readonly<Record<string, readonly string[]>> = {
   'e2e-conda-docker': ['docker.io'],
   'e2e-conda-ingress': ['haproxy'],
   'e2e-conda-labels': ['docker.io'],
-  'e2e-conda-labels': ['docker.io'],
   'e2e-conda-proxy': ['sudo', 'tinyproxy-bin'],
   'e2e-conda-receivers': ['python3-aiosmtpd'],
   'e2e-conda-strangers': ['tmux'],
