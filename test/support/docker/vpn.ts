@@ -3,7 +3,7 @@
 import { equal } from 'node:assert/strict'
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { cpSync, mkdirSync, writeFileSync } from 'node:fs'
+import { copyFileSync, existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { run } from '../clusters/cluster.ts'
 import { eventually } from '../eventually.ts'
@@ -94,8 +94,9 @@ export class Provider {
   sidecarScript(): string {
     const programs = ['/usr/bin/wireguard-go', '/usr/bin/wg']
     const libraries = execFileSync('ldd', programs, { encoding: 'utf8' }).match(/\/\S+\.so\S*/g) ?? []
-    for (const path of [...programs, ...libraries])
-      cpSync(path, join(this.folder, basename(path)), { dereference: true })
+    // A program that runs cannot be written.
+    for (const path of [...programs, ...libraries].filter((each) => !existsSync(join(this.folder, basename(each)))))
+      copyFileSync(path, join(this.folder, basename(path)))
     const start = `/vpn/${basename(libraries.find((path) => path.includes('/ld-')) ?? '')} --library-path /vpn /vpn/`
     return `set -e; echo connecting; sleep 3; mkdir -p /var/run
 ${start}wireguard-go -f wg0 >/dev/null & echo $! >/dev/shm/vpn.pid

@@ -1,5 +1,5 @@
 // `network_mode: service:NAME`: one Pod for several services, each of which keeps what is its own.
-import { deepEqual, equal, match, ok, throws } from 'node:assert/strict'
+import { deepEqual, equal, match, throws } from 'node:assert/strict'
 import { mountsOf, templateOf } from '../../../../node/deploy/convert/live.ts'
 import { withDependencies, withPodMates } from '../../../../node/deploy/convert/selection.ts'
 import { byService } from '../../../../node/deploy/convert/sidecars/views.ts'
@@ -118,8 +118,8 @@ describe('deploy / convert / services in the network of a sidecar', () => {
       databaseFindings(objects(17), running).map(({ harm }) => harm),
       ['certain'],
     )
-    const labels = objects(16).flatMap((object) => templateOf(object)?.metadata?.labels ?? [])
-    ok(labels.every((each) => each['shoal.dev/one-per-machine'] === 'vpn'))
+    const templates = objects(16).flatMap((object) => templateOf(object) ?? [])
+    equal(templates[0]?.metadata?.labels?.['shoal.dev/one-per-machine'], 'vpn')
   })
 
   it('refuse what Docker refuses, and what one Pod cannot be', () => {
