@@ -26,6 +26,13 @@ export async function listed<Entry>(program: 'ip' | 'bridge', ...args: readonly 
   return entries.filter((entry) => Object.keys(entry).length > 0)
 }
 
+/** A device with all its details, on one line. Other output is an error, and never means that the device is wrong. */
+export async function linkDetails(device: string): Promise<string> {
+  const shown = await ip('-d', '-o', 'link', 'show', 'dev', device)
+  if (shown.includes(`: ${device}`)) return shown
+  throw commandFailed.make({ command: `ip link show dev ${device}`, reason: 'its output does not name the device' })
+}
+
 /** Runs these lines of `ip` or `bridge`, all of them though one fails, and throws if one did. */
 export async function batch(program: 'ip' | 'bridge', lines: readonly string[]): Promise<void> {
   if (lines.length > 0) await run(program, ['-force', '-batch', '-'], `${lines.join('\n')}\n`)

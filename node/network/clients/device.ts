@@ -1,7 +1,7 @@
 // The VXLAN device for the packets of external clients, and the routing rules that lead marked packets into it. None of
 // it depends on other nodes: rules.ts sets the destination of each wrapped packet.
 import { existsSync } from 'node:fs'
-import { ip } from '../iproute.ts'
+import { ip, linkDetails } from '../iproute.ts'
 import { missingOf } from '../kernel/devices.ts'
 import { clientsRulePriority } from '../kernel/routes.ts'
 import { keepSetting } from '../kernel/settings.ts'
@@ -63,7 +63,7 @@ async function addRoutes(ranges: PodRanges, mtu: number): Promise<void> {
 /** Makes the device and its routes, or keeps those that are right. `mtu` is that of Pods. */
 export async function setUpDevice(podCidr: string, ranges: readonly PodRanges[], mtu: number): Promise<void> {
   const ends = `remote ${placeholderOf(podCidr)} local ${gatewayOf(podCidr)}`
-  const shown = hasDevice() ? await run(`-d -o link show dev ${clientsDevice}`) : ''
+  const shown = hasDevice() ? await linkDetails(clientsDevice) : ''
   if (!shown.includes(` ${ends} `)) {
     await removeDevice()
     const vxlan = `vxlan id 1 ${ends} srcport ${sourcePorts} dstport ${clientsPort} nolearning noudpcsum`

@@ -12,6 +12,7 @@ import { measureClaims } from '../../../node/kubelet/eviction/disk-use.ts'
 import { ensureFileSystem } from '../../../node/kubelet/volumes/disk-format.ts'
 import { realPathOf, roomAt, typeOfPath, whyNotPlainFiles } from '../../../node/kubelet/volumes/guarded-paths.ts'
 import { lacksSubvolume } from '../../../node/kubelet/volumes/instant/subvolumes.ts'
+import { linkDetails, listed } from '../../../node/network/iproute.ts'
 
 const { signal } = new AbortController()
 const snapshot = '0123456789ab'
@@ -66,6 +67,12 @@ describe('programs / empty or odd output', () => {
         install('du', script.replace('1', folder))
         const claim = { path: folder, claim: 'c', podUid: 'u' }
         deepEqual(await measureClaims([claim], { unit: 'bytes' }), [])
+      })
+
+      it('of ip does not mean that a device is wrong or missing', async () => {
+        install('ip', script)
+        await rejects(linkDetails('shoal.vx'), /does not name the device/)
+        await rejects(listed('ip', 'link', 'show'), /not a JSON list/)
       })
 
       it('of runc does not mean that no container runs', async () => {

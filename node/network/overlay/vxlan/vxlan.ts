@@ -1,7 +1,7 @@
 // Carries Pods' packets by the kernel's VXLAN: one device, and for each other machine what plan.ts says. It works
 // wherever UDP gets from machine to machine, and hides nothing from the network between them.
-import { runCommand } from '../../../platform/processes.ts'
-import { batch, ip, listed } from '../../iproute.ts'
+import { existsSync } from 'node:fs'
+import { batch, ip, linkDetails, listed } from '../../iproute.ts'
 import { absent, missingOf, type WantedDevice } from '../../kernel/devices.ts'
 import { vxlanOverheadBytes } from '../../limits.ts'
 import type { OverlayBackend, OverlayNode, OwnEnd } from '../backend.ts'
@@ -50,9 +50,8 @@ export class VxlanBackend implements OverlayBackend {
     this.#inForce = []
     const { outside, address, podCidr } = own
     const mtu = outside.mtu - vxlanOverheadBytes
-    const existing = await runCommand('ip', ['-d', '-o', 'link', 'show', 'dev', deviceName])
-    const isThere = existing.status === 0
-    const isKept = isThere && speaksFrom(existing.stdout, address, outside.name)
+    const isThere = existsSync(`/proc/sys/net/ipv4/conf/${deviceName}`)
+    const isKept = isThere && speaksFrom(await linkDetails(deviceName), address, outside.name)
     if (isThere && !isKept) await ip('link', 'del', deviceName)
     if (!isKept)
       await ip(

@@ -52,7 +52,7 @@ describe('copies / folders / restore', () => {
       open: async () => ({
         folderName: async () => 'copy',
         restore: async (_id, target) => {
-          execFileSync('cp', ['-a', at('copy'), target])
+          execFileSync('/bin/cp', ['-a', at('copy'), target])
           meanwhile?.()
         },
       }),

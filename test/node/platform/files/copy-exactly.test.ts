@@ -27,7 +27,7 @@ describe('platform / files / an exact copy', () => {
   it('of a folder has its modes, owners, times, links and special files', async () => {
     await using socket = createServer().listen(join(folder, 'from/socket'))
     await once(socket, 'listening')
-    sh('find from -exec touch -h -d @1000000000 {} +; mkdir present')
+    sh('find from -exec /usr/bin/touch -h -d @1000000000 {} +; mkdir present')
     for (const name of ['new', 'present']) {
       equal(await copyExactly(join(folder, 'from'), join(folder, name)), undefined)
       equal(listing(name), listing('from'))
