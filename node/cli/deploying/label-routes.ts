@@ -12,7 +12,7 @@ import { urlOf } from '../../deploy/convert/labels/sites.ts'
 import { type OfferedRoute, routesAnnotation } from '../../deploy/convert/labels/types.ts'
 import { plainHost } from '../../deploy/convert/network/host-names.ts'
 import { type ConvertOptions, managerLabel, type ProjectObject } from '../../deploy/convert/types.ts'
-import { hostsOf, isWorkload, manager } from '../../deploy/rollout/kinds.ts'
+import { hostsOf, isWorkload, manager, pathsOf } from '../../deploy/rollout/kinds.ts'
 import { grantsOf } from '../../objects/team/grants.ts'
 import { badArgument } from '../errors.ts'
 import type { CliContext } from '../verb.ts'
@@ -107,7 +107,12 @@ export function previewRoutes(context: CliContext, flags: DeployFlags, offered: 
   return servedOf(new Map(hosts.map((host) => [host, flagged.get(host)])))
 }
 
-/** The hosts to serve. It lists those that the project does not serve yet, and asks at a terminal. */
+/** `--yes` does not cover a host with an entry point such as `lan`: its name suggests that it was not for everyone. */
+function choiceByYes(host: string, offered: readonly OfferedRoute[]): Choice {
+  return offered.some((route) => route.host === host && route.entryPoints.length > 0) ? 'none' : undefined
+}
+
+/** The hosts to serve. It lists the routes that are new or whose audience is set anew, and asks at a terminal. */
 export async function chooseRoutes(
   context: CliContext,
   flags: DeployFlags,
@@ -121,26 +126,26 @@ export async function chooseRoutes(
     context.err('warning: --routes has no effect, since no label of the project names a host')
   const choices = new Map([...kept, ...flagged])
   const undecided = hosts.filter((host) => !choices.has(host))
-  const changing = offered.filter(({ host }) => !kept.has(host) || flagged.has(host))
+  const isLive = ({ host, path }: OfferedRoute): boolean =>
+    live.some((object) => hostsOf(object).includes(host) && pathsOf(object).includes(path))
+  const changing = offered.filter((route) => !isLive(route) || flagged.has(route.host))
   const isFirst = !live.some(isWorkload)
-  const isAsked = undecided.length > 0 && flags.routes === undefined && (isFirst || kept.size > 0)
-  const answer = async (): Promise<Choice> => {
-    if (!isAsked) return 'none'
-    if (flags.yes === true || flags.diff === true) return isFirst ? undefined : 'none'
-    if (!isAttended(context)) return 'none'
+  const mayAdd = undecided.length > 0 && flags.routes === undefined && (isFirst || kept.size > 0)
+  const isAnswered = flags.yes === true || flags.diff === true
+  if (mayAdd && !isAnswered && isAttended(context)) {
     list(context, changing, choices)
-    return ask()
+    const answer = await ask()
+    for (const host of undecided) choices.set(host, answer)
+  } else {
+    const isAgreed = mayAdd && isFirst && isAnswered
+    for (const host of undecided) choices.set(host, isAgreed ? choiceByYes(host, offered) : 'none')
+    const isNews = ({ host }: OfferedRoute): boolean => isFirst || !undecided.includes(host)
+    list(context, changing.filter(isNews), choices)
   }
-  const choice = await answer()
-  for (const host of undecided) choices.set(host, choice)
-  const served = servedOf(choices)
-  const wasListed = isAsked && flags.yes !== true && flags.diff !== true && isAttended(context)
-  if (!wasListed && (isFirst || flagged.size > 0)) list(context, changing, choices)
-  if (choice === 'none' && undecided.length > 0)
-    context.err(
-      `warning: these hosts in the labels are not served: ${undecided.join(', ')}. To serve them, use ${remedy}`,
-    )
-  return served
+  const left = undecided.filter((host) => choices.get(host) === 'none')
+  if (left.length > 0)
+    context.err(`warning: these hosts in the labels are not served: ${left.join(', ')}. To serve them, use ${remedy}`)
+  return servedOf(choices)
 }
 
 /** The Services of other projects, if labels may refer to them. The users of a confined project decide for no other. */

@@ -99,10 +99,11 @@ function outcomeOf(
     if (!isAlike(other))
       findings.warn(other.origin, `is left out on ${host}, where the router ${chosen.name} serves all`)
   }
+  const isOnAll = rivals.some(({ entryPoints }) => entryPoints.length === 0)
   const servesHttp = plain.some(isAlike) && !redirectsToHttps(chosen)
   return {
     origin: chosen.origin,
-    entryPoints: [...new Set(rivals.flatMap(({ entryPoints }) => entryPoints))],
+    entryPoints: isOnAll ? [] : [...new Set(rivals.flatMap(({ entryPoints }) => entryPoints))],
     steps: closing === undefined ? chosen.steps : [closing],
     backend: chosen.backend,
     schemes: rivals.every(isOnlyPlain) ? 'http' : servesHttp ? 'both' : 'https',

@@ -39,7 +39,7 @@ function offerOf(route: LabelRoute): OfferedRoute {
     service: backend.service.name,
     isClosed: faultOf(steps) !== undefined,
     guards: backend.service.allow === undefined ? guards : [...guards, 'x-shoal.allow'],
-    entryPoints: entryPoints.filter((name) => !isUsualEntryPoint(name)),
+    entryPoints: entryPoints.some(isUsualEntryPoint) ? [] : entryPoints,
   }
 }
 

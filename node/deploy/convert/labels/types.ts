@@ -61,6 +61,6 @@ export interface OfferedRoute extends Pick<LabelRoute, 'host' | 'path' | 'scheme
   readonly isClosed: boolean
   /** The names of what keeps some clients out. */
   readonly guards: readonly string[]
-  /** Those of its entry points that may have been for some clients only. */
+  /** Its entry points, if none has a usual name: they may have been for some clients only. */
   readonly entryPoints: readonly string[]
 }

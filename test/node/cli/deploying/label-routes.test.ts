@@ -19,7 +19,7 @@ describe('cli / deploying / routes from labels', () => {
   async function deploy(flags: DeployFlags, hosts = ['a.test', 'b.test']): Promise<readonly string[]> {
     const labels = hosts.flatMap((host, at) => [
       `traefik.http.routers.r${at}.rule=Host(\`${host}\`)`,
-      `traefik.http.routers.r${at}.entrypoints=lan`,
+      `traefik.http.routers.r${at}.entrypoints=${host === 'lan.test' ? 'lan' : 'web'}`,
     ])
     const project = projectOf(JSON.stringify({ services: { web: { image: 'a', expose: [80], labels } } }))
     said = []
@@ -31,13 +31,14 @@ describe('cli / deploying / routes from labels', () => {
 
   it('serves nothing unasked, and then nothing for --yes', async () => {
     deepEqual(await deploy({}), [])
-    match(said.join('\n'), /a\.test -> web: not served .*entry point lan[^]*--routes site/)
+    match(said.join('\n'), /a\.test -> web: not served[^]*--routes site/)
     deepEqual(await deploy({ yes: true }), [])
     deepEqual(await deploy({ routes: ['b.test=all'] }), ['b.test=all'])
   })
 
   it('serves the hosts of a new project for --yes, and no later one', async () => {
-    deepEqual(await deploy({ yes: true }, ['a.test']), ['a.test=all'])
+    deepEqual(await deploy({ yes: true }, ['a.test', 'lan.test']), ['a.test=all'])
+    match(said.join('\n'), /lan\.test -> web: not served .*entry point lan/)
     match(said.join('\n'), /a\.test -> web: everyone who can reach a node/)
     deepEqual(await deploy({ yes: true }), ['a.test=all'])
     match(said.join('\n'), /not served: b\.test/)
