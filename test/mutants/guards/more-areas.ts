@@ -92,6 +92,7 @@ export const moreAreas: readonly Area[] = [
     tests: ['test/node/{objects/unique-pods,kubelet/unique/fence}.test.ts'],
   },
   { name: 'pins', sources: ['node/backup/restoring/pins.ts'], tests: ['test/node/backup/restoring/pins.test.ts'] },
+  { name: 'restarts', sources: ['node/programs/model/restarts.ts'], tests: ['test/node/programs/restarts.test.ts'] },
   { name: 'risks', sources: ['node/objects/team/risks.ts'], tests: ['test/node/objects/team/risks.test.ts'] },
   {
     name: 'forks',
