@@ -254,7 +254,8 @@ export function runRun(context: CliContext, args: readonly [string, ...string[]]
     const volumes = flags.shareVolumes === true ? 'shared' : await volumeAccessOf(object, words, ownPods)
     if (volumes === 'read-only')
       context.err(
-        `The volumes are read-only here, since ${sidecar ?? service} is using them. To write, stop it first, or pass --share-volumes.`,
+        `The volumes are read-only here, since ${sidecar ?? service} is using them. ` +
+          'To write, stop it first, or pass --share-volumes.',
       )
     const plan = { request, flags, object, program, volumes, streams }
     try {

@@ -8,10 +8,10 @@ import { isPodReady, podCondition } from '../../objects/pods/lifecycle.ts'
 import { isAwaited } from '../../objects/pods/retention.ts'
 import { byRevision } from '../../objects/pods/revision-numbers.ts'
 import { controllerOf } from '../../objects/pods/owners.ts'
+import { hasFailedTask, hasOpenRequests } from '../convert/sidecars/progress.ts'
 import { membersOf } from '../convert/sidecars/views.ts'
 import type { WorkloadObject } from '../convert/types.ts'
 import { serviceOf } from './kinds.ts'
-import { hasFailedTask, hasOpenRequests } from './shared-pods.ts'
 
 /** What runs in a namespace. */
 export interface Running {

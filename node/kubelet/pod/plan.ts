@@ -1,7 +1,9 @@
 // What to do next for one Pod: a function of its spec and of what the runtime has (Kubernetes documentation, Pod
 // Lifecycle; KEP-753 for sidecars). It decides and does nothing; the worker carries its actions out in order and asks again.
 import { terminatedByShutdown } from '../../objects/pods/shutdown.ts'
-import { askedGraceSeconds, isAskedToEnd, needsNewNetwork, sidecarIn, waitOf, wasAskedToEnd } from '../docker/sidecars/turns.ts'
+import {
+  askedGraceSeconds, isAskedToEnd, needsNewNetwork, sidecarIn, waitOf, wasAskedToEnd,
+} from '../docker/sidecars/turns.ts'
 import { evictionGraceSeconds } from '../limits.ts'
 import { ranLong, restartDelayMs } from '../back-off.ts'
 import { containersOf, newestContainer, nothingRuns, readySandbox, specOf } from '../view.ts'

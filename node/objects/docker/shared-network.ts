@@ -1,6 +1,6 @@
 // A Pod that runs several services of a project, because they share the network of one of them, the sidecar. Each
-// service is one container, and the sidecar's is the first. An annotation keeps what a Pod's spec cannot say of a single
-// container. Pure.
+// service is one container, and the sidecar's is the first. An annotation keeps what a Pod's spec cannot say of a
+// single container. Pure.
 import { numberIn, objectIn, stringIn, stringsIn } from '../access.ts'
 import type { ContainerStatus, Pod, PodSpec, PodTemplateSpec } from '../generated/core-v1.ts'
 import type { ObjectMeta } from '../generated/meta-v1.ts'
@@ -96,12 +96,12 @@ export function isAtRest(pod: Pod, { name, state }: ContainerStatus): boolean {
   return isStoppedContainer(pod, name) || (isTask(pod.spec, name) && state?.terminated?.exitCode === 0)
 }
 
-/** The annotations that hold for a container, an init container or a volume of any Pod. */
-export function settingsOf(pod: Annotated, kind: 'containers' | 'initContainers' | 'volumes', name: string): Annotated {
+/** The annotations that hold for a container or a volume of any Pod. */
+export function settingsOf(pod: Annotated, kind: 'containers' | 'volumes', name: string): Annotated {
   const owner =
     kind === 'containers'
       ? sharingServiceOf(pod, name)
-      : Object.values(sharedNetworkOf(pod)?.services ?? {}).find((service) => service[kind].includes(name))
+      : Object.values(sharedNetworkOf(pod)?.services ?? {}).find((service) => service.volumes.includes(name))
   return owner === undefined ? pod : { metadata: { annotations: owner.annotations } }
 }
 

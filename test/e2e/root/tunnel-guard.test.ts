@@ -72,6 +72,8 @@ describe("e2e / root / the guard of a sidecar's tunnel", function () {
     equal(await stateAfter(2_000), 'up')
     match(await ping(siteAddress), /1 received/)
     match(await inside('ip route get 10.96.0.10'), /dev eth0/)
+    // As wireguard-go without a mark asks for the way to its peer.
+    match(await inside('ip route get 198.18.1.1 oif eth0'), /via 198.18.0.1/)
   })
 
   it('lets no IPv6 out beside a tunnel for all of IPv4', async () => {

@@ -50,7 +50,7 @@ export function tunnelOf(sidecar: Service): SharedNetwork['tunnel'] {
 
 function partOf({ plan: { service, isJob }, object }: Member, taken: readonly Volume[]): Part {
   const { metadata, spec } = templateOf(object) ?? {}
-  const pod = required(spec, 'the Pod of a service')
+  const pod = required(spec, 'the spec of a service')
   const suffix = hashOf(service.name).slice(0, 4)
   const clashes = (name: string): boolean =>
     taken.some((other) => other.name === name && other.persistentVolumeClaim === undefined)
@@ -174,11 +174,15 @@ export function merged(members: readonly Member[], converting: Converting): Work
     tunnel: tunnelOf(plan.service),
     services: Object.fromEntries(parts.map((part) => [objectName(part.service.name), entryOf(part, parts)])),
   }
-  const devices = parts.flatMap(({ annotations }) => annotations[devicesAnnotation] ?? [])
+  const joined = (key: string): Part['annotations'] => {
+    const lists = parts.flatMap(({ annotations }) => annotations[key] ?? [])
+    return lists.length === 0 ? {} : { [key]: lists.join(',') }
+  }
   const annotations = {
     ...parts[0]?.annotations,
     [dockerDefaultsAnnotation]: 'true',
-    ...(devices.length === 0 ? {} : { [devicesAnnotation]: devices.join(',') }),
+    ...joined(devicesAnnotation),
+    ...joined(optionalInitAnnotation),
     [sharedNetworkAnnotation]: JSON.stringify(shared),
   }
   const { [surgeElsewhereAnnotation]: _, ...own } = object.metadata.annotations ?? {}

@@ -75,6 +75,20 @@ export function parseRouting(output: string): Routing {
   }
 }
 
+/**
+ * The guard's rules. A VPN's own packets pass them, so that it can reconnect while the others are cut off: those with a
+ * mark, and those that name eth0 as their way, for which the route to the tunnel would not count. wireguard-go sends
+ * such packets once its peer has answered.
+ */
+const rules = [
+  { added: `priority ${priority + 2} nop`, shown: `^${priority + 2}:.*nop` },
+  { added: `priority ${priority} oif eth0 goto ${priority + 2}`, shown: `^${priority}:.*goto` },
+  {
+    added: `priority ${priority + 1} fwmark 0/0xffffffff lookup ${guard} suppress_ifgroup ${guard}`,
+    shown: `lookup ${guard}`,
+  },
+]
+
 const takesAll = ({ destination }: Route): boolean => /^(default|.*\/[0-3])$/.test(destination)
 
 /** A script that makes the guard follow the tunnel's device. Safe to repeat. */
@@ -83,11 +97,9 @@ export function guardScript({ tunnelRoutes }: Routing): string {
   const routes = tunnelRoutes.filter((route) => route.device === device)
   const has = (family: number, test: (route: Route) => boolean = () => true): boolean =>
     routes.some((route) => route.family === family && test(route))
-  // WireGuard and Tailscale mark their own packets, so they can reconnect while the others are cut off.
-  const rule = `priority ${priority} fwmark 0/0xffffffff lookup ${guard} suppress_ifgroup ${guard}`
   const lines = (family: number): readonly string[] => [
     `ip -${family} route replace default dev ${device} table ${guard} metric 1`,
-    `ip -${family} rule show priority ${priority} | grep -q 'lookup ${guard}' || ip -${family} rule add ${rule}`,
+    ...rules.map((rule) => `ip -${family} rule show | grep -q '${rule.shown}' || ip -${family} rule add ${rule.added}`),
     `ip -${family} route replace unreachable default table ${guard} metric 2`,
   ]
   // Docker gives a container no IPv6 unless asked, so VPN setups often cover IPv4 alone.

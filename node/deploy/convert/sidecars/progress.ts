@@ -6,9 +6,9 @@ import {
   listedIn,
   restartContainersAnnotation,
   stoppedContainersAnnotation,
-} from '../../objects/docker/shared-network.ts'
-import type { Pod } from '../../objects/generated/core-v1.ts'
-import type { WorkloadObject } from '../convert/types.ts'
+} from '../../../objects/docker/shared-network.ts'
+import type { Pod } from '../../../objects/generated/core-v1.ts'
+import type { WorkloadObject } from '../types.ts'
 
 /** Whether the Pod has yet to start or replace a container, as `shoal start` or `shoal restart` have asked. */
 export function hasOpenRequests(object: WorkloadObject, pod: Pod): boolean {
