@@ -14,6 +14,7 @@ import type { Field } from './field.ts'
 import { maxBoundBytes } from './limits.ts'
 import type { Reading } from './service/reading.ts'
 import type { Bound, Content, Network, Project, ProjectFile, Resource, Service, Volume } from './types.ts'
+import { insteadOfMacvlan } from './unread.ts'
 import { parseDuration } from './values.ts'
 
 function resourceOf(key: string, field: Field): Resource {
@@ -71,10 +72,7 @@ function volumeOf(key: string, field: Field): Volume {
 function networkOf(key: string, field: Field, { findings }: Reading): Network {
   const driver = field.get('driver')
   if (!['bridge', 'overlay', 'default'].includes(driver.text() ?? 'bridge')) {
-    const remedy =
-      'to be reached from the LAN, use `ports`, or `network_mode: host` for broadcasts and DHCP; ' +
-      'for an address of its own, use a LoadBalancer Service with an address pool'
-    findings.warn(driver.origin, `has no effect: all services are in the network of the cluster; ${remedy}`)
+    findings.warn(driver.origin, `has no effect: all services are in the network of the cluster; ${insteadOfMacvlan}`)
   }
   return {
     ...resourceOf(key, field),

@@ -255,6 +255,7 @@ export interface Service extends Written {
   readonly extraHosts: readonly { readonly name: string; readonly address: string }[]
   /** The names in `extra_hosts` that stand for `host-gateway`. */
   readonly hostGatewayNames: readonly string[]
+  readonly fixedAddresses: readonly FixedAddress[]
   readonly dnsServers: readonly string[]
   readonly dnsSearch: readonly string[]
   readonly dnsOptions: readonly string[]
@@ -314,6 +315,15 @@ export interface Network extends Resource {
   readonly internal: boolean
   /** Whether it has a `name`, by which other projects can join it. */
   readonly hasOwnName: boolean
+}
+
+/** An `ipv4_address` on one of the project's own networks. */
+export interface FixedAddress {
+  readonly origin: Origin
+  readonly network: string
+  readonly address: string
+  /** Those of the network. */
+  readonly subnets: readonly string[]
 }
 
 /** A top-level config or secret. */

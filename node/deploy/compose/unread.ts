@@ -27,6 +27,11 @@ export const withoutDocker =
   'the cluster has no Docker API; use x-shoal.host instead of a proxy, x-shoal.restart_unhealthy instead of Autoheal, ' +
   '`shoal deploy --pull` instead of Watchtower, and `shoal dashboard` instead of Portainer'
 
+/** What replaces an address in the LAN. */
+export const insteadOfMacvlan =
+  'to be reached from the LAN, use `ports`, or `network_mode: host` for broadcasts and DHCP; ' +
+  'for an address of its own, use a LoadBalancer Service with an address pool'
+
 const rules: readonly Rule[] = [
   {
     verdict: 'ignore',
@@ -38,7 +43,7 @@ const rules: readonly Rule[] = [
         'attach develop profiles pull_refresh_after ports.name ports.app_protocol volumes.consistency volumes.bind.selinux volumes.volume.labels',
       ),
       ...below('services.*.build', 'cache_from cache_to tags provenance sbom'),
-      ...below('networks.*', 'labels attachable enable_ipv4 enable_ipv6'),
+      ...below('networks.*', 'labels attachable enable_ipv4 enable_ipv6 ipam.driver'),
       'volumes.*.labels',
       'configs.*.labels',
       'secrets.*.labels',
@@ -68,9 +73,10 @@ const rules: readonly Rule[] = [
     ofService('mac_address'),
     below(
       'services.*.networks.*',
-      'ipv4_address ipv6_address link_local_ips mac_address interface_name driver_opts priority gw_priority',
+      'ipv6_address link_local_ips mac_address interface_name driver_opts priority gw_priority',
     ),
-    below('networks.*', 'ipam driver_opts'),
+    below('networks.*', 'ipam driver_opts ipam.options'),
+    below('networks.*.ipam.config', 'gateway ip_range aux_addresses'),
   ),
   warn('has no effect: a service of another project is found as SERVICE.PROJECT', ofService('external_links')),
   warn(`has no effect: ${withoutDocker}`, ofService('use_api_socket')),

@@ -48,10 +48,28 @@ table ip shoal_resolver {
 }
 `
 
-/** Takes the Pod's address and the groups that may ping. The address proves that the process ID led to this Pod. */
-const script = `set -e
-[ -n "$(ip -o address show dev eth0 to "$1")" ] || { echo "the sandbox does not have the address $1" >&2; exit 1; }
-[ -z "$2" ] || echo "$2" > /proc/sys/net/ipv4/ping_group_range
+/** Takes the Pod's address, which proves that the process ID led to this Pod. */
+const checkAddress = `set -e
+[ -n "$(ip -o address show dev eth0 to "$1")" ] || { echo "the sandbox does not have the address $1" >&2; exit 1; }`
+
+/** Runs a script in the Pod's network namespace. Returns the reason if it fails. */
+async function runInPod(
+  pid: number,
+  script: string,
+  args: readonly string[],
+  input: string,
+): Promise<string | undefined> {
+  const command = ['-t', String(pid), '-n', 'sh', '-c', `${checkAddress}\n${script}`, 'sh', ...args]
+  const { status, stderr } = await runCommand('nsenter', command, { input, timeoutMs: setUpTimeoutMs })
+  return status === 0 ? undefined : stderr.trim() || `no answer within ${setUpTimeoutMs / 1000} s`
+}
+
+/** Runs an nftables transaction in the Pod that has this process and address. Returns the reason if it fails. */
+export const loadRules = (pid: number, address: string, rules: string): Promise<string | undefined> =>
+  runInPod(pid, 'nft -f -', [address], rules)
+
+/** Its second argument has the groups that may ping. */
+const setUpScript = `[ -z "$2" ] || echo "$2" > /proc/sys/net/ipv4/ping_group_range
 nft -f -
 echo 1 > /proc/sys/net/ipv4/conf/eth0/route_localnet`
 
@@ -67,8 +85,5 @@ export async function setUpDockerNetwork(pod: Pod, network: PodNetwork): Promise
   const { pid, address, dnsAddress, isRootless } = network
   if (pid === undefined || address === undefined) return 'the runtime reports no process or no address of the sandbox'
   if (dnsAddress === undefined) return 'this node has no cluster DNS'
-  const args = ['-t', String(pid), '-n', 'sh', '-c', script, 'sh', address, pingGroups(pod, isRootless)]
-  const options = { input: rulesFor(pod, dnsAddress), timeoutMs: setUpTimeoutMs }
-  const { status, stderr } = await runCommand('nsenter', args, options)
-  return status === 0 ? undefined : stderr.trim() || `no answer within ${setUpTimeoutMs / 1000} s`
+  return runInPod(pid, setUpScript, [address, pingGroups(pod, isRootless)], rulesFor(pod, dnsAddress))
 }

@@ -9,7 +9,7 @@ import type { Transport } from '../../client/types.ts'
 import { messageOf } from '../../base/errors.ts'
 import { unlessAborted } from '../../base/unless-aborted.ts'
 import { devicesAnnotation, dockerResolverAddress, hasDockerDefaults, nodeCpAnnotation } from '../../objects/docker/annotations.ts'
-import { dnsServersOf } from '../../objects/docker/network-settings.ts'
+import { dnsServersOf, fixedAddressesOf } from '../../objects/docker/network-settings.ts'
 import type { Container, Pod, Secret } from '../../objects/generated/core-v1.ts'
 import { hasIsolatedLabel } from '../../objects/services/isolated.ts'
 import { isOptionalInit } from '../../objects/pods/optional-init.ts'
@@ -181,7 +181,7 @@ export class Starter {
     const reading = readPodObjects(this.#deps.transport, view.pod)
     const refreshing = reading.then((all) => this.setUpVolumes(view, all, signal))
     // A resolver that was killed comes back at this pace too, also without the API.
-    await Promise.all([refreshing, this.keepResolver(view)])
+    await Promise.all([refreshing, this.#keepNetworkSettings(view)])
   }
 
   /** Takes the volumes of a Pod down that has ended. If one stays, so does the Pod, and says why. */
@@ -215,7 +215,7 @@ export class Starter {
       }
       const config = await this.#config(view, action, objects, paths, image, signal)
       await this.#setUpDockerNetwork(view, sandboxId)
-      await this.keepResolver(view, sandboxId)
+      await this.#keepNetworkSettings(view, sandboxId)
       const id = await this.#deps.runtime.createContainer(sandboxId, config, await this.sandboxConfig(view.pod, sandboxAttempt))
       this.#event(view.pod, container, 'Normal', 'Created', `Created container: ${container.name}`)
       return await this.#start(view, action, id, signal)
@@ -225,19 +225,25 @@ export class Starter {
     }
   }
 
-  /** Starts the resolver of a Pod with DNS servers of its own, unless it runs. Throws containerConfigFailed. */
-  async keepResolver(view: PodView, sandboxId = readySandbox(view)?.id): Promise<void> {
-    const servers = dnsServersOf(view.pod)
-    if (servers.length === 0 || sandboxId === undefined) return
-    const { runtime, volumes, clock } = this.#deps
+  /** Gives the Pod its resolver and its fixed addresses, if it needs and lacks them. Throws containerConfigFailed. */
+  async #keepNetworkSettings(view: PodView, sandboxId = readySandbox(view)?.id): Promise<void> {
+    const { pod, addresses: [podAddress] } = view
+    const servers = dnsServersOf(pod)
+    const hasFixed = fixedAddressesOf(pod).size > 0
+    if ((servers.length === 0 && !hasFixed) || sandboxId === undefined) return
+    const { runtime, volumes, clock, transport } = this.#deps
     const sandboxPid = await runtime.sandboxPid(sandboxId)
-    const [podAddress] = view.addresses
     const [clusterDns] = this.#deps.machine().clusterDns
     if (sandboxPid === undefined || podAddress === undefined || clusterDns === undefined)
-      throw containerConfigFailed.make({ reason: 'its DNS servers need a sandbox with a process and an address' })
-    const { ensureResolver } = await import('../docker/resolver/starter.ts')
-    const folder = volumes.podDirectory(identityOf(view.pod).uid)
-    await ensureResolver({ sandboxPid, podAddress, clusterDns, servers }, folder, clock)
+      throw containerConfigFailed.make({ reason: 'its network settings need a sandbox with a process and an address' })
+    const folder = volumes.podDirectory(identityOf(pod).uid)
+    if (servers.length > 0) {
+      const { ensureResolver } = await import('../docker/resolver/starter.ts')
+      await ensureResolver({ sandboxPid, podAddress, clusterDns, servers }, folder, clock)
+    }
+    if (!hasFixed) return
+    const { keepFixedAddresses } = await import('../docker/fixed-addresses.ts')
+    await keepFixedAddresses(transport, pod, { sandboxId, sandboxPid, podAddress }, folder)
   }
 
   /** Few programs need it, so the container also starts if this fails. */

@@ -1,13 +1,16 @@
-// Docker's `dns`, `host-gateway` and `sysctls`, as a Pod with Docker's defaults asks its node for them. Pure.
+// Docker's `dns`, `host-gateway`, `ipv4_address` and `sysctls`, as a Pod with Docker's defaults asks for them. Pure.
 import { plainAddress } from '../address-ranges.ts'
 import type { Pod } from '../generated/core-v1.ts'
-import { dnsSubdomain } from '../names.ts'
+import { dnsLabel, dnsSubdomain } from '../names.ts'
+import { familyOf } from '../services/ip-families.ts'
 import { hasDockerDefaults } from './annotations.ts'
 
 /** The DNS servers for names outside the cluster, separated by commas. They are asked from the Pod's network. */
 export const dnsServersAnnotation = 'shoal.dev/dns-servers'
 /** The names that lead to the Pod's node, separated by commas. */
 export const hostGatewayAnnotation = 'shoal.dev/host-gateway'
+/** Addresses that lead to Services of the namespace, as `ADDRESS=SERVICE,...`. Without a Service: to the Pod. */
+export const fixedAddressesAnnotation = 'shoal.dev/fixed-addresses'
 
 /** In a Node's `declaredFeatures`: its kubelet honours these settings. */
 export const networkSettingsFeature = 'DockerNetworkSettings'
@@ -22,6 +25,17 @@ export const dnsServersOf = (pod: Pod): readonly string[] =>
 /** The valid names in {@link hostGatewayAnnotation}. */
 export const hostGatewayNamesOf = (pod: Pod): readonly string[] =>
   listOf(pod, hostGatewayAnnotation).filter((name) => dnsSubdomain(name).length === 0)
+
+/** The valid entries of {@link fixedAddressesAnnotation}: the name of the Service by each address. */
+export function fixedAddressesOf(pod: Pod): ReadonlyMap<string, string> {
+  const entries = (pod.spec?.hostNetwork === true ? [] : listOf(pod, fixedAddressesAnnotation)).flatMap((entry) => {
+    const [text = '', service = ''] = entry.split('=')
+    const address = plainAddress(text)
+    if (address === undefined || familyOf(address) !== 'IPv4') return []
+    return service === '' || dnsLabel(service).length === 0 ? [[address, service] as const] : []
+  })
+  return new Map(entries)
+}
 
 /** Whether the kernel has this sysctl once for each network namespace or IPC namespace. Docker sets only those. */
 export const isNamespacedSysctl = (name: string): boolean =>

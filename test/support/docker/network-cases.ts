@@ -99,10 +99,10 @@ nslookup -type=a outside.test. > /dev/null; can ${hadClosedUdpPort}; get api`),
   },
   'dns-search': {
     services: {
-      api: { ...api, networks: { default: { aliases: ['shop.home.test'] } } },
-      app: { ...reporting('get shop; get api'), dns_search: ['home.test'] },
+      api,
+      app: { ...reporting("awk '/^search/ { print $NF }' /etc/resolv.conf; get api"), dns_search: ['home.test'] },
     },
-    sees: 'api api',
+    sees: 'home.test api',
   },
   'names-of-replicas': {
     services: {
@@ -121,6 +121,25 @@ nslookup -type=a outside.test. > /dev/null; can ${hadClosedUdpPort}; get api`),
     sections: twoNetworks,
     sees: 'api no 0',
     difference: { sees: 'api no 1', says: 'on other networks resolve', at: 'networks' },
+  },
+  'networks-fixed-address': {
+    services: {
+      api: { ...serving('api', 8000), networks: { fixed: { ipv4_address: '172.29.7.2' } } },
+      app: {
+        ...reporting(`${serve('own')}; get 172.29.7.2:8000; get 172.29.7.3; can ping -c 1 172.29.7.2`),
+        networks: { fixed: { ipv4_address: '172.29.7.3' } },
+      },
+    },
+    sections: { networks: { fixed: { ipam: { config: [{ subnet: '172.29.7.0/29' }] } } } },
+    sees: 'api own yes',
+  },
+  'networks-fixed-source': {
+    services: {
+      app: { ...reporting('ip address | grep -c 172.29.8.2'), networks: { fixed: { ipv4_address: '172.29.8.2' } } },
+    },
+    sections: { networks: { fixed: { ipam: { config: [{ subnet: '172.29.8.0/29' }] } } } },
+    sees: '1',
+    difference: { sees: '0', says: 'connects from another address', at: 'ipv4_address' },
   },
   'networks-none': {
     services: { app: { ...reporting('can ip link show eth0'), network_mode: 'none' } },

@@ -6,6 +6,7 @@ import type { Field } from '../field.ts'
 import { portRange } from '../spellings.ts'
 import type { Allowed, ExposedPort, Port, Protocol, Service, Site } from '../types.ts'
 import { parseAllowed } from './allowed.ts'
+import { readFixedAddresses } from './fixed-addresses.ts'
 import { declared, type Reading } from './reading.ts'
 import { namesContainer } from './shared-network.ts'
 import { uniqueFields } from './storage.ts'
@@ -159,6 +160,7 @@ type Networking = Pick<
   | 'hostname'
   | 'extraHosts'
   | 'hostGatewayNames'
+  | 'fixedAddresses'
   | 'dnsServers'
   | 'dnsSearch'
   | 'dnsOptions'
@@ -191,6 +193,7 @@ export function readNetworking(service: Field, reading: Reading): Networking {
     aliases: aliases.filter((alias) => alias !== undefined),
     hostname,
     ...extraHostsOf(service.get('extra_hosts')),
+    fixedAddresses: readFixedAddresses(service, reading),
     dnsServers: dnsServersOf(service.get('dns'), reading),
     dnsSearch: service.get('dns_search').texts(),
     dnsOptions: service.get('dns_opt').texts(),

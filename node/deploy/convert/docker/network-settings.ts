@@ -1,7 +1,8 @@
-// `dns`, `host-gateway` and the sysctls that Kubernetes calls unsafe. Shoal 0.3.0 ignored them, so a service that it
-// has deployed gets them only when it restarts anyway (../../registries/postponing.ts). Pure.
+// `dns`, `host-gateway`, `ipv4_address` and the sysctls that Kubernetes calls unsafe. Shoal 0.3.0 ignored them, so a
+// service that it has deployed gets them only when it restarts anyway (../../registries/postponing.ts). Pure.
 import {
   dnsServersAnnotation,
+  fixedAddressesAnnotation,
   hostGatewayAnnotation,
   isNamespacedSysctl,
 } from '../../../objects/docker/network-settings.ts'
@@ -9,6 +10,8 @@ import { dnsSubdomain } from '../../../objects/names.ts'
 import { safeSysctls } from '../../../objects/pods/security-levels.ts'
 import type { Service } from '../../compose/types.ts'
 import type { Converting } from '../converting.ts'
+import { mentions } from '../mentions.ts'
+import { objectName } from '../names.ts'
 import { getsDockerDefaults } from './defaults.ts'
 
 /** On a workload: its Pods have all of these settings that its service asks for. */
@@ -48,8 +51,31 @@ export function withoutPostponed(service: Service, converting: Converting): Serv
   }
 }
 
+/** The fixed addresses on the service's networks, as its annotation lists them. Warns of what they cannot do. */
+function reachedAddresses(service: Service, converting: Converting): readonly string[] {
+  const { project, findings, awaitsImages } = converting
+  const postponement = postponementOf(service, converting)
+  return project.services.flatMap((owner) =>
+    owner.fixedAddresses.flatMap(({ origin, network, address, subnets }) => {
+      if (!service.networks.includes(network)) return []
+      if (postponement !== undefined) {
+        if (!awaitsImages) findings.warn(origin, `for ${service.name}, this ${explanations[postponement]}`)
+        return []
+      }
+      for (const subnet of subnets.filter((each) => mentions(service, each.split('/')[0] ?? '', project)))
+        findings.warn(origin, `${service.name} names the subnet ${subnet}, but its clients have other addresses`)
+      if (owner.name === (service.sidecar ?? service.name)) return [address]
+      if (owner.deploy.endpointMode === 'vip') return [`${address}=${objectName(owner.name)}-ip`]
+      findings.warn(origin, 'has no effect with deploy.endpoint_mode: dnsrr')
+      return []
+    }),
+  )
+}
+
 /** The annotations of the service's Pods. */
-export function networkSettingsOf(service: Service, { findings }: Converting): Annotations {
+export function networkSettingsOf(service: Service, converting: Converting): Annotations {
+  const { findings } = converting
+  const addresses = reachedAddresses(service, converting)
   const names = service.hostGatewayNames.flatMap((name) => {
     if (dnsSubdomain(name.toLowerCase()).length === 0) return [name.toLowerCase()]
     findings.warn(service.at('extra_hosts'), `${name} is left out: Kubernetes does not take such a name`)
@@ -58,6 +84,7 @@ export function networkSettingsOf(service: Service, { findings }: Converting): A
   const servers = service.networkMode === 'host' ? [] : service.dnsServers
   return {
     ...(servers.length === 0 ? {} : { [dnsServersAnnotation]: servers.join(',') }),
+    ...(addresses.length === 0 ? {} : { [fixedAddressesAnnotation]: addresses.join(',') }),
     ...(names.length === 0 ? {} : { [hostGatewayAnnotation]: names.join(',') }),
   }
 }

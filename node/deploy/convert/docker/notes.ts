@@ -49,6 +49,10 @@ function networkNotes({ service, isJob }: Planned, { project }: Converting): rea
       'the names of services on other networks resolve, although connections to them are blocked',
     ],
     [
+      service.fixedAddresses[0]?.origin,
+      'only the project reaches this address, and the container listens at and connects from another address',
+    ],
+    [
       service.networkMode === 'none' && service.at('network_mode'),
       'the container has a network interface, on which connections are blocked',
     ],

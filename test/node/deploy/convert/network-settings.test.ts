@@ -4,6 +4,7 @@ import { cloneTemplate, openingsOf } from '../../../../node/backup/projects/clon
 import { templateOf } from '../../../../node/deploy/convert/live.ts'
 import type { ConvertOptions } from '../../../../node/deploy/convert/types.ts'
 import { hostsFile, resolverConfig } from '../../../../node/kubelet/spec/dns.ts'
+import { fixedAddressesOf } from '../../../../node/objects/docker/network-settings.ts'
 import type { Pod } from '../../../../node/objects/generated/core-v1.ts'
 import { missingGrants } from '../../../../node/objects/team/grants.ts'
 import { grantedResources } from '../../../../node/objects/team/needs.ts'
@@ -60,6 +61,22 @@ describe('deploy / convert / network settings', () => {
     deepEqual(needs, ['sysctl=net.ipv4.ip_forward'])
     deepEqual([missingGrants(needs, []), missingGrants(needs, ['unconfined'])], [needs, []])
     deepEqual(openingsOf(cloneTemplate(podOf(app(all)), [])), [])
+  })
+
+  it('leads fixed addresses to their services, and warns of those in the LAN and of a subnet that is trusted', () => {
+    const project = (network: string, keys = ''): Converted =>
+      converted(`services:
+  app: { image: a, networks: { lan: { ipv4_address: 172.20.0.2 } }, ${keys} }
+  db: { image: a, networks: { lan: { ipv4_address: 172.20.0.3 } } }
+networks: { lan: ${network} }`)
+    const own = '{ ipam: { config: [{ subnet: 172.20.0.0/24 }] } }'
+    deepEqual(Object.fromEntries(fixedAddressesOf(podOf(project(own)))), { '172.20.0.2': '', '172.20.0.3': 'db-ip' })
+    equal(warningsOf(project(own)), '')
+    match(warningsOf(project(own, 'environment: [TRUSTED=172.20.0.0/24]')), /its clients have other addresses/)
+    for (const other of ['{ external: true }', '{ driver: macvlan }']) {
+      equal(fixedAddressesOf(podOf(project(other))).size, 0)
+      match(warningsOf(project(other)), /use `ports`/)
+    }
   })
 
   it('needs a grant for a name on a shared network', () => {
