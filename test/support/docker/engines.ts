@@ -72,8 +72,11 @@ export function underShoal(
       return { isUp: status === 0, said: lines.join('\n') }
     },
     // Between two runs of a container there may be no log.
-    logs: async (service) =>
-      (await cluster.kubectl.run(['-n', namespace, 'logs', '--tail=-1', '-l', `${serviceLabel}=${service}`])).stdout,
+    logs: async (service) => {
+      // The cases call a sidecar `side`, and its Pod has the containers of the others.
+      const pods = `${serviceLabel} in (${service},side)`
+      return (await cluster.kubectl.run(['-n', namespace, 'logs', '--tail=-1', '-l', pods, '-c', service])).stdout
+    },
     stop: (service) => kubectl('scale', '--replicas=0', `deployment/${service}`),
     chosenPort: () => kubectl('get', 'service/app-node-ports', '-o', 'jsonpath={.spec.ports[0].nodePort}'),
     onHost: (command) => cluster.inside(peer, 'env', `HOST=${cluster.address(peer)}`, ...command),
