@@ -18,7 +18,9 @@ import { tunnelRules } from '${sources}/tunnel/rules.ts'
 const own = { range: '10.248.0.0/22', pods: '10.244.0.0/16', hasIpv6: true, id: 1 }
 sh(\`ip link add wan up type veth peer name router; ip link set router up
   ip addr add 192.0.2.1/24 dev wan; ip addr add 2001:db8::1/64 dev wan nodad
-  for to in 192.0.2.2 2001:db8::2; do ip neigh add $to lladdr 02:00:00:00:00:02 dev wan; ip route add default via $to; done
+  for to in 192.0.2.2 2001:db8::2; do
+    ip neigh add $to lladdr 02:00:00:00:00:02 dev wan; ip route add default via $to
+  done
   ip link add shoal.wg type veth peer name tunnel; ip link set shoal.wg arp off; ip link set tunnel up
   nsenter -t \${pod.pid} -n ip route add default via fd00::1
   nsenter -t \${pod.pid} -n ip neigh add fd00::1 lladdr 02:01:0a:f4:01:00 dev eth0\`)
@@ -45,7 +47,8 @@ const leakedAfter = (...damages: readonly string[]): unknown =>
     await until(() => said.includes('listening'))
     const sending = (targets) => 'for to in ' + targets + '; do echo secret 2> /dev/null > /dev/udp/$to/9 || true; done'
     sh(sending('${[...pods, ...nodes].join(' ')}'))
-    await once(inPod('bash', '-c', sending('${[...pods, ...nodes, ...services].join(' ')} 192.0.2.2 2001:db8::2')), 'exit')
+    const ofPod = sending('${[...pods, ...nodes, ...services].join(' ')} 192.0.2.2 2001:db8::2')
+    await once(inPod('bash', '-c', ofPod), 'exit')
     await until(() => seen.includes('> 192.0.2.2.9') && seen.includes('> 2001:db8::2.9'))
     const targets = [...seen.matchAll(/> (\\S+)\\.9:/g)].map(([, target]) => target)
     answer([...new Set(targets)].filter((target) => !['192.0.2.2', '2001:db8::2'].includes(target)).sort())`)

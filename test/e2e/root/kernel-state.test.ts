@@ -78,8 +78,11 @@ const objects = [
 const startNetworkd = String.raw`umask 022; mkdir -p /run/systemd/network /run/systemd/netif /run/udev/data
 chown systemd-network: /run/systemd/netif; cd /run/systemd/network
 for index in $(ip -o link | cut -d: -f1); do echo I:1 > /run/udev/data/n$index; done
-printf '[Match]\nName=eth0\n[Network]\nAddress=%s\nGateway=%s\n' \
-  $(ip -4 -o address show eth0 | awk '{ print $4; exit }') $(ip route show default | awk '{ print $3 }') > 10-eth0.network
+{
+  printf '[Match]\nName=eth0\n[Network]\n'
+  ip -o address show eth0 scope global | awk '$4 !~ "/32$" { print "Address=" $4 }'
+  ip route show default | awk '{ print "Gateway=" $3 }'
+} > 10-eth0.network
 printf '[Match]\nName=!lo\n' > 99-all.network
 echo "$1" > 00-shoal.network
 setsid unshare --mount sh -c 'mount -t sysfs sysfs /sys && exec /lib/systemd/systemd-networkd' &> /run/networkd.log &`
@@ -131,9 +134,11 @@ describe('e2e / what Shoal has put into the kernel', function () {
     await eventually('tcpdump', async () => (await onNode('cat /run/capturing || true')).includes('listening'), 60_000)
     const sending = `while sleep 0.02; do for to in ${targets}; do echo ${marker} > /dev/udp/$to/9; done; done`
     await pods.run('peer-1', 'bash', '-c', inBackground(sending))
-    const counting = `table ip count { chain in { type filter hook input priority 0; tcp dport ${limitedPort} counter; }; }`
+    const counting = `table ip count {
+      chain in { type filter hook input priority 0; tcp dport ${limitedPort} counter; }; }`
     await pods.run('peer-1', 'nft', counting)
-    const trying = `while :; do timeout 0.05 bash -c ": > /dev/tcp/${cluster.local.addresses('peer-1').own}/${limitedPort}"; sleep 0.01; done`
+    const port = `/dev/tcp/${cluster.local.addresses('peer-1').own}/${limitedPort}`
+    const trying = `while sleep 0.01; do timeout 0.05 bash -c ": > ${port}"; done`
     await cluster.inside('peer-2', 'bash', '-c', inBackground(trying))
   })
   after(() => cluster?.purge())

@@ -117,6 +117,25 @@ describe('network / overlay', () => {
     equal(after, true)
   })
 
+  it("restores the VXLAN device's routes, addresses and neighbours of both families", function () {
+    if (!isIpv6On()) skipBecause(this, 'this machine has no IPv6')
+    const warnings = onMachine(`
+      await begin(['IPv4', 'IPv6'])
+      const shown = (command) => ip(...command.split(' '), 'dev', 'shoal.vx').split('\\n')
+        .filter((line) => !/fe80|ff0/.test(line))
+      const state = () => ['-6 route show', '-o addr show', 'neigh show'].flatMap(shown).concat(leadsTo()).sort().join()
+      const before = state()
+      for (const damage of ['-6 route flush', '-6 addr flush', 'neigh del 10.244.2.0', 'link set down']) {
+        // The kernel's notifications about neighbours are not followed, so another change brings the check forward.
+        ip(...damage.split(' '), 'dev', 'shoal.vx')
+        ip('addr', 'replace', '192.0.2.1/24', 'dev', 'lan')
+        await until(() => state() === before)
+      }
+      answer(errors.filter((text) => !text.includes('making it again')))
+    `)
+    deepEqual(warnings, [])
+  })
+
   it('Pods get addresses of this machine and packets that fit into the tunnel', () => {
     const told = onMachine(`
       await begin()

@@ -99,7 +99,8 @@ console.log(JSON.stringify(await driver.targets()))
   it('a client keeps its Pod while others come and go, and gets another when its own is gone', () => {
     const all = elementsOf([rule(['10.244.1.2', '10.244.1.3', '10.244.1.4'], 600)])
     const ask = 'for i in 1 2 3 4; do exec 3<>/dev/tcp/10.96.0.80/80; read answer <&3; exec 3>&-; echo $answer; done\n'
-    const first = inNamespace(`${load(wholeTable(context, all))}${pods(2, 3, 4)}${ask}nft list map ip shoal affinity_600\n`)
+    const list = 'nft list map ip shoal affinity_600\n'
+    const first = inNamespace(`${load(wholeTable(context, all))}${pods(2, 3, 4)}${ask}${list}`)
     // The map's own timeout: nft before 1.0.6 drops one that a rule gives.
     match(first, /^\s+timeout 10m$[^]* expires /m)
     const own = /^\d/.exec(first)?.[0] ?? ''

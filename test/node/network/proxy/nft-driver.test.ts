@@ -56,6 +56,20 @@ describe('network / proxy / nft driver', () => {
     `), { answers: [['10.244.2.2'], ['10.244.3.2'], ['10.244.4.2'], 1], warnings: [again, again] })
   })
 
+  it('opens no port before what protects the Pods is in force', () => {
+    deepEqual(inNamespace(`
+      const before = async () => {
+        await new Promise(setImmediate)
+        answers.push(nft('list', 'tables'))
+      }
+      const context = { family: 'IPv4', podCidr: '10.244.1.0/24', clusterCidr: '10.244.0.0/16', outside: 'eth0' }
+      const waiting = new NftDriver([context], { info() {} }, { before })
+      await waiting.apply([])
+      waiting.close()
+      answers.push(nft('list', 'tables'))
+    `), { answers: ['', 'table ip shoal\n'], warnings: [] })
+  })
+
   it('sees that somebody emptied the ruleset, and loads everything again', () => {
     deepEqual(inNamespace(`
       await apply('10.244.1.2')
@@ -64,7 +78,10 @@ describe('network / proxy / nft driver', () => {
       answers.push(await driver.isIntact())
       await apply('10.244.1.2')
       answers.push(backends(), await driver.isIntact())
-    `), { answers: [true, false, ['10.244.1.2'], true], warnings: ['somebody removed or changed the rules; loading all of them'] })
+    `), {
+      answers: [true, false, ['10.244.1.2'], true],
+      warnings: ['somebody removed or changed the rules; loading all of them'],
+    })
   })
 
   it('lets packets of Pods through where another program drops what is forwarded, once', () => {
