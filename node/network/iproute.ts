@@ -17,7 +17,7 @@ async function run(program: 'ip' | 'bridge', args: readonly string[], input?: st
 /** Runs one `ip` command; answers what it says. */
 export const ip = (...args: readonly string[]): Promise<string> => run('ip', args)
 
-/** The entries that a `show` command lists. Output that is no list is an error, and never means that nothing is there. */
+/** The entries that a `show` command lists. Output that is no list is an error, not an empty list. */
 export async function listed<Entry>(program: 'ip' | 'bridge', ...args: readonly string[]): Promise<readonly Entry[]> {
   const entries = parseIfIntact<readonly Entry[]>(await run(program, ['-json', ...args]))
   if (entries === undefined || !Array.isArray(entries))

@@ -29,6 +29,7 @@ import { hasIpv6 } from './ipv6.ts'
 import { addDnsAddress, keepKernel } from './kernel/reconcile.ts'
 import { retryDelayMs } from './limits.ts'
 import type { OverlayBackend } from './overlay/backend.ts'
+import { bridgeName } from './overlay/cni.ts'
 import { outsideInterface } from './overlay/outside.ts'
 import { Overlay } from './overlay/overlay.ts'
 import { VxlanBackend } from './overlay/vxlan/vxlan.ts'
@@ -214,8 +215,8 @@ export class Network implements Startable {
     await addDnsAddress(dnsAddress)
     const networks = families.flatMap(({ family, clusterCidr }) => [clusterCidr, ...this.#backend.networks ?? []].filter((network) => familyOf(network) === family))
     // After the proxy: the kernel has the settings of conntrack once a rule asks for connections.
-    const serviceNetworks = families.flatMap((one) => one.serviceCidr ?? [])
-    this.#endings.push(keepKernel(this.#deps, { dnsAddress, networks, serviceNetworks }))
+    const ofServices = { networks: families.flatMap((one) => one.serviceCidr ?? []), bridge: bridgeName }
+    this.#endings.push(keepKernel(this.#deps, { dnsAddress, networks, services: ofServices }))
     this.#endings.push(edge.serveZone(zone))
     if (!this.#options.entrances) {
       // It may have been trusted before.

@@ -1,10 +1,9 @@
 // Lists the chains of other programs' firewalls, from nftables and from the legacy iptables, whose rules nft does not
 // see. It changes nothing.
-import { readFileSync } from 'node:fs'
-import { expecting } from '../../platform/failures.ts'
 import { runCommand } from '../../platform/processes.ts'
 import { commandTimeoutMs } from '../limits.ts'
 import { listTable } from '../nft.ts'
+import { hasLegacyFilter } from '../tables/legacy.ts'
 import { readIptables, readNftTable, type Table } from './chains.ts'
 import { type ForeignChain, foreignChains } from './plan.ts'
 
@@ -15,19 +14,6 @@ export interface ListedChain {
   /** The iptables that has listed it and must change it. Undefined for nft. */
   readonly iptables?: string
 }
-
-/** The kernel has these names at hand, so no other thread is woken to read them. */
-function legacyTablesOf(family: string): readonly string[] {
-  try {
-    return readFileSync(`/proc/net/${family}_tables_names`, 'utf8').split('\n')
-  } catch (error) {
-    return expecting(['ENOENT', 'EACCES'], [])(error)
-  }
-}
-
-/** Whether this machine has rules of the legacy iptables, whose changes the kernel does not announce. */
-export const usesLegacyIptables = (): boolean =>
-  ['ip', 'ip6'].some((family) => legacyTablesOf(family).includes('filter'))
 
 async function listIptables(program: string, ...chain: readonly string[]): Promise<Table> {
   const { stdout } = await runCommand(program, ['-w', '-S', ...chain], { timeoutMs: commandTimeoutMs })
@@ -54,7 +40,7 @@ async function readTable(name: string, chains: readonly ForeignChain[]): Promise
 
 /** Where nobody uses the legacy iptables it must not be asked: the question alone creates its tables. */
 async function readLegacy(family: string): Promise<readonly ListedChain[]> {
-  if (!legacyTablesOf(family).includes('filter')) return []
+  if (!hasLegacyFilter(family)) return []
   const iptables = `${family}tables-legacy`
   const table = await listIptables(iptables)
   return (['input', 'forward'] as const).map((hook) => ({

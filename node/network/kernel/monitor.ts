@@ -50,7 +50,7 @@ function isRelevant(type: number, message: Buffer): boolean {
   }
 }
 
-/** A repair is a change too. The long pause bounds the cost of one that cannot succeed, or that another program undoes. */
+/** A repair is a change too. The long pause bounds the cost of one that fails, or that another program undoes. */
 const subject: Subject = { name: 'routes', protocol: 0, groups: Object.values(groups), busyPauseMs: 5_000, isRelevant }
 
 /** Calls `check` at such a change, and slowly besides. Returns a function that unsubscribes. */

@@ -3,7 +3,6 @@
 // Services from the default route. Source: ip-rule(8).
 import { commandFailed } from '../errors.ts'
 import { ip, listed } from '../iproute.ts'
-import { bridgeName } from '../overlay/cni.ts'
 import { absent } from './devices.ts'
 
 /** Ahead of the rules of Tailscale (from 5210) and those that cloud images add for a second interface (from 100). */
@@ -31,11 +30,13 @@ const lookUpMain = 'lookup main suppress_prefixlength 0'
 export interface RuledNetworks {
   /** Those of Pods and of the tunnel. */
   readonly networks: readonly string[]
-  readonly serviceNetworks?: readonly string[]
+  /** Those of Services, and the bridge from which Pods send to them. */
+  readonly services?: { readonly networks: readonly string[]; readonly bridge: string }
 }
 
 interface PrintedRule {
   readonly priority: number
+  readonly iif?: string
   readonly dst?: string
   readonly dstlen?: number
 }
@@ -50,22 +51,32 @@ async function rulesOf(family: string): Promise<readonly PrintedRule[] | undefin
   }
 }
 
-/** Adds the rules that are missing. */
-export async function keepRoutingRules({ networks, serviceNetworks = [] }: RuledNetworks): Promise<void> {
+const destinationOf = ({ dst, dstlen }: PrintedRule): string => `${dst}/${dstlen}`
+
+/** Adds the rules that are missing, and removes those for the Services of a former cluster. */
+export async function keepRoutingRules({ networks, services }: RuledNetworks): Promise<void> {
   const familyOf = (network: string): string => (network.includes(':') ? '-6' : '-4')
-  for (const family of new Set([...networks, ...serviceNetworks].map(familyOf))) {
+  for (const family of new Set([...networks, ...(services?.networks ?? [])].map(familyOf))) {
     const rules = await rulesOf(family)
     if (rules === undefined) continue
-    const keep = async (priority: number, wanted: readonly string[], rest: string): Promise<void> => {
-      const present = rules.filter((rule) => rule.priority === priority).map(({ dst, dstlen }) => `${dst}/${dstlen}`)
+    const run = (command: string): Promise<string> => ip(family, 'rule', ...command.split(' '))
+    const add = async (priority: number, wanted: readonly string[], rest: string): Promise<void> => {
+      const present = rules.filter((rule) => rule.priority === priority).map(destinationOf)
       const ofFamily = [...new Set(wanted)].filter((network) => familyOf(network) === family)
       // systemd-networkd removes the rules of other programs, except those of this protocol.
       for (const network of absent(ofFamily, present))
-        await ip(...`${family} rule add priority ${priority} to ${network} ${rest} protocol kernel`.split(' '))
+        await run(`add priority ${priority} to ${network} ${rest} protocol kernel`)
     }
-    if (rules.some(({ priority }) => !builtInPriorities.has(priority))) await keep(rulePriority, networks, lookUpMain)
+    if (rules.some(({ priority }) => !builtInPriorities.has(priority))) await add(rulePriority, networks, lookUpMain)
+    if (services === undefined) continue
+    const fromPods = `iif ${services.bridge}`
     // While the proxy's table is missing, open connections to Services are not translated, and would leave in clear.
-    await keep(servicePriorities.known, serviceNetworks, `iif ${bridgeName} ${lookUpMain}`)
-    await keep(servicePriorities.dropped, serviceNetworks, `iif ${bridgeName} blackhole`)
+    await add(servicePriorities.known, services.networks, `${fromPods} ${lookUpMain}`)
+    await add(servicePriorities.dropped, services.networks, `${fromPods} blackhole`)
+    for (const priority of Object.values(servicePriorities)) {
+      const own = rules.filter((rule) => rule.priority === priority && rule.iif === services.bridge)
+      for (const network of absent(own.map(destinationOf), services.networks))
+        await run(`del priority ${priority} to ${network} ${fromPods}`)
+    }
   }
 }

@@ -77,9 +77,10 @@ function clientType(family: Family, isNode: boolean): string {
 }
 
 /** The map in which a chain with session affinity notes clients. Chains with the same timeout share it. */
-const affinityMap = (name: string, seconds: string): string => `${name.startsWith('n') ? 'node_' : ''}affinity_${seconds}`
+const affinityMap = (name: string, seconds: string): string =>
+  `${name.startsWith('n') ? 'node_' : ''}affinity_${seconds}`
 
-/** The commands that make a chain. The timeout of affinity is the map's own: nft before 1.0.6 drops that of an `update`. */
+/** The commands that make a chain. Affinity has the map's timeout: nft before 1.0.6 drops that of an `update`. */
 function chainCommands(name: string, family: Family): readonly string[] {
   const table = tableOf(family)
   const rules = chainRules(name, family).map((rule) => `add rule ${table} ${name} ${rule}`)
@@ -250,7 +251,6 @@ function* commands(verb: 'add' | 'delete', family: Family, map: string, entries:
 /** The commands from one set of elements to another, one transaction; empty when nothing changes. */
 export function change(before: Elements, after: Elements, chains: ReadonlySet<string>, family: Family = 'IPv4'): string {
   const lines: string[] = []
-  const table = tableOf(family)
   for (const chain of chainsOf(after)) {
     if (!chains.has(chain)) lines.push(...chainCommands(chain, family))
   }
@@ -337,7 +337,7 @@ ${protocols.map((protocol) => `    ${protocol} dport . ${ip} saddr @node_admitte
     drop
   }
   chain admit_limited {
-${protocols.map((protocol) => `    ${ip} daddr . ${protocol} dport . ${ip} saddr @admitted_${protocol} return`).join('\n')}
+${protocols.map((name) => `    ${ip} daddr . ${name} dport . ${ip} saddr @admitted_${name} return`).join('\n')}
     drop
   }
   chain prerouting { type nat hook prerouting priority dstnat; jump check_source; jump dispatch; }

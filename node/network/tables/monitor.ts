@@ -1,7 +1,7 @@
 // Tells when another program has changed the ruleset of nftables, and whether it has touched Shoal's own tables.
 // Source: linux/netfilter/nf_tables.h.
-import { usesLegacyIptables } from '../firewall/reading.ts'
 import { type NotificationDeps, type Subject, subscribe } from '../kernel/notifications.ts'
+import { hasLegacyFilter } from './legacy.ts'
 import { ownTransactions } from './own-transactions.ts'
 
 const netfilterProtocol = 12
@@ -49,10 +49,10 @@ const subject: Subject = {
   groups: [nftablesGroup],
   isRelevant,
   missed,
-  needsPolling: usesLegacyIptables,
+  needsPolling: () => ['ip', 'ip6'].some(hasLegacyFilter),
 }
 
-/** Grows when another program may have changed a table of Shoal's. A table that was loaded before must be loaded again. */
+/** Grows when another program may have changed a table of Shoal's. Tables loaded before must be loaded again. */
 export const foreignEdits = (): number => foreignEditCount
 
 /** Calls `check` when another program changes rules, and slowly besides. Returns a function that unsubscribes. */

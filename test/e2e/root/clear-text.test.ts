@@ -28,7 +28,7 @@ forward(['IPv4', 'IPv6'])
 await transact(tunnelRules({ ...own, port: 7447, listensAt: [] }, false))
 const routes = routesOf(own, [{ id: 2, podCidr: '10.244.2.0/24', mtu: 1420 }])
 await batch('ip', [...guardLines(own), ...ownEndLines(own, 1420), ...routeChange(own, new Map(), routes)])
-await keepRoutingRules({ networks: [], serviceNetworks: ['10.96.0.0/12', 'fd00:10:96::/112'] })
+await keepRoutingRules({ networks: [], services: { networks: ['10.96.0.0/16', 'fd00:10:96::/112'], bridge: 'shoal0' } })
 for (const [at, family] of ['IPv4', 'IPv6'].entries()) {
   const frontend = { address: ${JSON.stringify(services)}[at], protocol: 'udp', port: 9 }
   const rule = { frontend, backends: [{ address: ${JSON.stringify(pods)}[at], port: 9 }] }

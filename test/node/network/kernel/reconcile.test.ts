@@ -45,6 +45,17 @@ describe('network / kernel / reconcile', function () {
     deepEqual(after, [['1', '1', '1', '3600'], '3'])
   })
 
+  it("has two routing rules for the cluster's Services, and none for those of a former cluster", () => {
+    const rules = onOwnMachine(`import { keepRoutingRules } from '${sources}/network/kernel/routes.ts'
+      for (const network of ['10.96.0.0/16', '172.21.0.0/24', '172.21.0.0/24'])
+        await keepRoutingRules({ networks: [], services: { networks: [network], bridge: 'shoal0' } })
+      answer(sh('ip -details rule | grep shoal0 | cut -f 2').split('\\n'))`)
+    deepEqual(rules, [
+      'from all to 172.21.0.0/24 iif shoal0 lookup main suppress_prefixlength 0 proto kernel',
+      'from all to 172.21.0.0/24 iif shoal0 blackhole proto kernel',
+    ])
+  })
+
   it('a connection of the machine gets through a path that drops large packets in silence', () => {
     const received = onOwnMachine(`${withServerBehind('eth1')}
       await until(() => sh('ip addr show dev lo').includes('10.96.0.10'))
