@@ -282,6 +282,8 @@ export async function runMachine(
       ingressTraffic: async (query) => (await traffic()).answer(query),
       networkReady: () => network.ready(),
       whenReachable: relays.whenRelayed,
+      ensureResolver: async (settings, folder) =>
+        (await import('../edge/pod-resolver/starter.ts')).ensureResolver(settings, folder, clock),
       place: () => location.nodePlace(),
       annotations: () => ({ ...programs.annotations, ...restarts.annotations, ...addressAnnotations() }),
       amendNode: (status, old) => {

@@ -7,6 +7,7 @@ import type { LeaseView, TakeoverView } from '../base/views.ts'
 import type { Transport } from '../client/types.ts'
 import type { Random } from '../../protocol/base/random.ts'
 import type { Readable } from 'node:stream'
+import type { ResolverSettings } from '../objects/docker/network-settings.ts'
 import type { Secret } from '../objects/generated/core-v1.ts'
 import type { Images } from './images/images.ts'
 import type { ImageSources, PulledImageRequest } from './images/types.ts'
@@ -73,6 +74,8 @@ export interface KubeletDeps {
   readonly ingressTraffic?: (query: URLSearchParams) => Promise<readonly object[]>
   /** Whether the Pod network of this peer is set up. */
   readonly networkReady: () => boolean
+  /** Resolves when a Pod with DNS servers of its own has a resolver. Without it, such a Pod does not start. */
+  readonly ensureResolver?: (settings: ResolverSettings, podFolder: string) => Promise<void>
   /** Awaited before a container becomes ready by its probe: resolves when clients can reach the Pod at these addresses. */
   readonly whenReachable?: (pod: Pod, addresses: readonly string[]) => Promise<void>
   /** Where the machine is now; asked whenever the Node's status is looked at. */

@@ -37,7 +37,7 @@ const modules = {
   start: 'node/start.ts',
   probe: 'node/network/probe/entry.ts',
   relay: 'node/edge/ipv6-relay/entry.ts',
-  resolver: 'node/kubelet/docker/resolver/entry.ts',
+  resolver: 'node/edge/pod-resolver/entry.ts',
   passwords: 'node/ingress/proxy/annotated/password-worker.ts',
   proxy: 'node/ingress/proxy/threads/worker.ts',
 } as const

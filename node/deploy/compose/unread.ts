@@ -24,8 +24,9 @@ const refuse = (text: string, ...patterns: readonly (readonly string[])[]): Rule
 
 /** Why a container gets no Docker socket, and what replaces the programs that need one. */
 export const withoutDocker =
-  'the cluster has no Docker API; use x-shoal.host instead of a proxy, x-shoal.restart_unhealthy instead of Autoheal, ' +
-  '`shoal deploy --pull` instead of Watchtower, and `shoal dashboard` instead of Portainer'
+  'the cluster has no Docker API; use x-shoal.host instead of a proxy, ' +
+  'x-shoal.restart_unhealthy instead of Autoheal, `shoal deploy --pull` instead of Watchtower, ' +
+  'and `shoal dashboard` instead of Portainer'
 
 /** What replaces an address in the LAN. */
 export const insteadOfMacvlan =

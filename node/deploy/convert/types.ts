@@ -12,9 +12,11 @@ import type { CronJob, Job } from '../../objects/generated/batch-v1.ts'
 import type { ConfigMap, Namespace, PersistentVolumeClaim, Secret, Service } from '../../objects/generated/core-v1.ts'
 import type { Ingress, NetworkPolicy } from '../../objects/generated/networking-v1.ts'
 import type { Allowed, Build, Dependency, Finding, Protocol } from '../compose/types.ts'
-import type { Postponement } from './docker/network-settings.ts'
 
 export { managerLabel, projectLabel, serviceLabel } from '../../objects/pods/projects.ts'
+
+/** Why a service does not get the settings of docker/network-settings.ts yet. */
+export type Postponement = 'unchanged' | 'olderNodes'
 
 /** What the command line and the cluster add to a project. */
 export interface ConvertOptions {

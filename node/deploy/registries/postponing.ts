@@ -5,10 +5,10 @@ import { nodes } from '../../client/resource-types.ts'
 import { networkSettingsFeature } from '../../objects/docker/network-settings.ts'
 import type { Project } from '../compose/types.ts'
 import { convert } from '../convert/convert.ts'
-import { networkSettingsAnnotation, type Postponement } from '../convert/docker/network-settings.ts'
+import { networkSettingsAnnotation } from '../convert/docker/network-settings.ts'
 import { objectName } from '../convert/names.ts'
 import { byService } from '../convert/sidecars/views.ts'
-import type { ConvertOptions } from '../convert/types.ts'
+import type { ConvertOptions, Postponement } from '../convert/types.ts'
 import { serviceOf } from '../rollout/kinds.ts'
 import type { Session } from '../rollout/session.ts'
 import { unchangedServices } from './deployed.ts'
@@ -25,7 +25,7 @@ export async function hasOlderNodes({ client }: Pick<Session, 'client'>, feature
   return kubelets.some(({ status }) => status?.declaredFeatures?.includes(feature) !== true)
 }
 
-/** `options` have the images as they are deployed. `isRestarted`: whether the user has asked for a service's restart. */
+/** `options` have the images as they are deployed. `isRestarted`: whether the user asks for a service's restart. */
 export async function postponedServices(
   session: Session,
   project: Project,

@@ -25,7 +25,7 @@ async function clusterIpOf(transport: Transport, { metadata }: Pod, name: string
   return address !== undefined && familyOf(address) === 'IPv4' ? address : undefined
 }
 
-/** Loads the rules, unless a file in the Pod's `folder` shows that the sandbox has them. Throws containerConfigFailed. */
+/** Loads the rules, unless a file in `folder` shows that the sandbox has them. Throws containerConfigFailed. */
 export async function keepFixedAddresses(
   transport: Transport,
   pod: Pod,

@@ -27,7 +27,7 @@ const redirections = (dnsAddress: string): string =>
 /**
  * Queries leave through eth0 from a loopback address, which needs route_localnet. That setting would also let
  * neighbours reach what listens on 127.0.0.1 (CVE-2020-8558), so the first chain drops their packets. A Pod with DNS
- * servers of its own gets its answers from resolver/entry.ts.
+ * servers of its own gets its answers from node/edge/pod-resolver.
  */
 const rulesFor = (pod: Pod, dnsAddress: string): string => `table ip shoal_resolver
 delete table ip shoal_resolver

@@ -9,7 +9,7 @@ import type { Transport } from '../../client/types.ts'
 import { messageOf } from '../../base/errors.ts'
 import { unlessAborted } from '../../base/unless-aborted.ts'
 import { devicesAnnotation, dockerResolverAddress, hasDockerDefaults, nodeCpAnnotation } from '../../objects/docker/annotations.ts'
-import { dnsServersOf, fixedAddressesOf } from '../../objects/docker/network-settings.ts'
+import { dnsServersOf, fixedAddressesOf, type ResolverSettings } from '../../objects/docker/network-settings.ts'
 import type { Container, Pod, Secret } from '../../objects/generated/core-v1.ts'
 import { hasIsolatedLabel } from '../../objects/services/isolated.ts'
 import { isOptionalInit } from '../../objects/pods/optional-init.ts'
@@ -78,6 +78,7 @@ export interface StarterDeps extends HandlerDeps {
   readonly heldNow: (podUid: string) => Waiting | undefined
   /** Bounds how many containers are started at the same time. */
   readonly startSlot: <T>(run: () => Promise<T>) => Promise<T>
+  readonly ensureResolver?: (settings: ResolverSettings, podFolder: string) => Promise<void>
   /** Whether the cluster rehearses a restore, in which no Pod may act on the outside. */
   readonly isRehearsal: () => Promise<boolean>
   /** Resolves to undefined when network policies hold for the Pod's addresses, and to why they don't otherwise. */
@@ -231,15 +232,15 @@ export class Starter {
     const servers = dnsServersOf(pod)
     const hasFixed = fixedAddressesOf(pod).size > 0
     if ((servers.length === 0 && !hasFixed) || sandboxId === undefined) return
-    const { runtime, volumes, clock, transport } = this.#deps
+    const { runtime, volumes, transport, ensureResolver } = this.#deps
     const sandboxPid = await runtime.sandboxPid(sandboxId)
     const [clusterDns] = this.#deps.machine().clusterDns
     if (sandboxPid === undefined || podAddress === undefined || clusterDns === undefined)
       throw containerConfigFailed.make({ reason: 'its network settings need a sandbox with a process and an address' })
     const folder = volumes.podDirectory(identityOf(pod).uid)
     if (servers.length > 0) {
-      const { ensureResolver } = await import('../docker/resolver/starter.ts')
-      await ensureResolver({ sandboxPid, podAddress, clusterDns, servers }, folder, clock)
+      if (ensureResolver === undefined) throw containerConfigFailed.make({ reason: 'this node starts no resolvers' })
+      await ensureResolver({ sandboxPid, podAddress, clusterDns, servers }, folder)
     }
     if (!hasFixed) return
     const { keepFixedAddresses } = await import('../docker/fixed-addresses.ts')

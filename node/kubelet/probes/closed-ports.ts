@@ -1,4 +1,4 @@
-// Remembers the guessed ports that a container on this node did not open within its waiting time, so that its successors
+// Remembers the guessed ports that a container on this node did not open in time, so that its successors
 // need not wait again. Each is an empty file, named after the namespace, the container and the port.
 import { existsSync } from 'node:fs'
 import { mkdir, readdir, rm, writeFile } from 'node:fs/promises'

@@ -188,7 +188,7 @@ export class Prober {
     this.#schedule(id, running, kind, this.#pauseMs(running, kind, after.passing, (probe.periodSeconds ?? 10) * 1000))
   }
 
-  /** A readiness probe that passes from some age on. A closed port is tried further, since it may open after a setup. */
+  /** A readiness probe that passes from some age on. A closed port is tried further: it may open after a setup. */
   async #attemptLeniently(id: string, running: Running, probe: Probe): Promise<AttemptResult> {
     const { container, startedMs, readyAfterMs } = running
     const closedPorts = probe.tcpSocket === undefined ? undefined : this.#deps.closedPorts

@@ -1,4 +1,4 @@
-// Ports of the node at 127.0.0.1 lead into Pods. The kernel routes no packet from a loopback address out of the machine,
+// A node's ports at 127.0.0.1 lead into Pods. The kernel routes no packet from a loopback address out of the machine,
 // nor an answer to one in, unless route_localnet is set, which opens 127.0.0.1 to neighbours (CVE-2020-8558). So these
 // packets have another address while they are routed. Connection tracking and the client see only the real one.
 // IPv6 has no such rules: ports at ::1 answer those who speak from another address of the machine.

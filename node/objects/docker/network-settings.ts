@@ -15,6 +15,18 @@ export const fixedAddressesAnnotation = 'shoal.dev/fixed-addresses'
 /** In a Node's `declaredFeatures`: its kubelet honours these settings. */
 export const networkSettingsFeature = 'DockerNetworkSettings'
 
+/** The title of the process that asks a Pod's DNS servers, and the abstract socket that shows that it answers. */
+export const resolverName = 'shoal-resolver'
+
+/** What that process is started with. */
+export interface ResolverSettings {
+  readonly sandboxPid: number
+  readonly podAddress: string
+  readonly clusterDns: string
+  /** For names outside the cluster, in the order in which they are asked. */
+  readonly servers: readonly string[]
+}
+
 const listOf = (pod: Pod, annotation: string): readonly string[] =>
   hasDockerDefaults(pod) ? (pod.metadata.annotations?.[annotation]?.split(',') ?? []) : []
 

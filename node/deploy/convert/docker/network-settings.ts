@@ -12,18 +12,16 @@ import type { Service } from '../../compose/types.ts'
 import type { Converting } from '../converting.ts'
 import { mentions } from '../mentions.ts'
 import { objectName } from '../names.ts'
+import type { Postponement } from '../types.ts'
 import { getsDockerDefaults } from './defaults.ts'
 
 /** On a workload: its Pods have all of these settings that its service asks for. */
 export const networkSettingsAnnotation = 'shoal.dev/network-settings'
 
-const explanations = {
+const explanations: Readonly<Record<Postponement, string>> = {
   unchanged: 'takes effect once the service changes or is deployed with --pull',
   olderNodes: 'needs a newer version than some nodes run; see `shoal upgrade`',
 }
-
-/** Why a service does not get the settings yet. */
-export type Postponement = keyof typeof explanations
 
 type Annotations = Readonly<Record<string, string>>
 

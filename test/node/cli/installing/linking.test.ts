@@ -58,7 +58,7 @@ describe('cli / installing / linking', () => {
       'node/edge/entry.ts',
       'node/network/probe/entry.ts',
       'node/edge/ipv6-relay/entry.ts',
-      'node/kubelet/docker/resolver/entry.ts',
+      'node/edge/pod-resolver/entry.ts',
       'node/ingress/proxy/annotated/password-worker.ts',
       'node/ingress/proxy/threads/worker.ts',
     ])

@@ -1,14 +1,14 @@
 // Starts the resolver (entry.ts) of a Pod that has DNS servers of its own.
 import { readFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { type Clock, delay } from '../../../base/clock.ts'
-import { programAt, startDetached } from '../../../platform/detached/program.ts'
-import { ifMissing } from '../../../platform/failures.ts'
-import { putBehind } from '../../../platform/priority.ts'
-import { hasEnded } from '../../../platform/process-table.ts'
-import { environmentWith } from '../../../platform/processes.ts'
-import { containerConfigFailed } from '../../errors.ts'
-import { resolverName, type ResolverSettings } from './types.ts'
+import { type Clock, delay } from '../../base/clock.ts'
+import { containerConfigFailed } from '../../kubelet/errors.ts'
+import { resolverName, type ResolverSettings } from '../../objects/docker/network-settings.ts'
+import { programAt, startDetached } from '../../platform/detached/program.ts'
+import { ifMissing } from '../../platform/failures.ts'
+import { putBehind } from '../../platform/priority.ts'
+import { hasEnded } from '../../platform/process-table.ts'
+import { environmentWith } from '../../platform/processes.ts'
 
 /** After this time the container's start fails, and is tried again. */
 const startTimeoutMs = 60_000
