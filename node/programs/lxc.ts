@@ -60,7 +60,8 @@ export async function surveyLxc(): Promise<LxcContainer | undefined> {
   const manager = await readFile('/run/systemd/container', 'utf8').catch(ifMissing(''))
   if (manager.trim() !== 'lxc' || process.getuid?.() !== 0) return undefined
   const isLacking: Readonly<Record<LxcNeed, boolean>> = {
-    ...(await lackOfMounts()),
+    // A full disk has findings of its own, and leaves no room for the trial.
+    ...(await lackOfMounts().catch(expecting(['ENOSPC', 'EDQUOT', 'EROFS'], { nesting: false, overlay: false }))),
     apparmor: await lacksAppArmor(),
     wireguard: await lacksWireGuard(),
   }

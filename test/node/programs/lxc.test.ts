@@ -15,7 +15,7 @@ describe('programs / LXC', () => {
     const nodes = Object.entries(said).map(([name, value]) => nodeWith(name, value))
     const { findings } = withPrograms({ findings: [], views: [] }, nodes, [])
     deepEqual(
-      findings.map(({ code, topic, subjects }) => [code, topic, ...subjects.map(({ name }) => name)]),
+      findings.map((one) => ('code' in one ? [one.code, one.topic, ...one.subjects.map(({ name }) => name)] : one)),
       [
         ['lxc-setting-missing', 'nesting', 'a', 'b'],
         ['lxc-setting-missing', 'wireguard', 'a'],
