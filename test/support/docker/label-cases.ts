@@ -121,7 +121,6 @@ export const labelRequests: readonly LabelRequest[] = [
   ['http://a.test/api/v1/users?page=2', 200],
   ['http://a.test/api/v1/a%2Fb', 200],
   ['http://a.test/api/v12', 200],
-  ['http://a.test/api/v1../admin', 400],
   // Its rule is shorter than that of the whole host.
   ['http://b.test/x', 200],
   ['http://c.test/open', 401],

@@ -1,7 +1,7 @@
 // Merges the steps of a route into the annotations of one Ingress. An Ingress works in a fixed order: redirects,
 // access, then path and headers. Where another order would admit other requests, the route is closed. Pure.
 import { readAnnotations } from '../../../ingress/model/ingress/annotations.ts'
-import type { HeaderValues, Middlewares } from '../../../ingress/model/ingress/middlewares.ts'
+import type { HeaderValues, Middlewares } from '../../../ingress/model/ingress/settings.ts'
 import { nginxPrefix } from '../../../ingress/model/ingress/values.ts'
 import { unlessBlank, unlessEmpty } from '../names.ts'
 import type { Step, Texts } from './types.ts'

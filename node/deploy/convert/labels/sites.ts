@@ -2,7 +2,7 @@
 import { Findings } from '../../compose/findings.ts'
 import type { Service } from '../../compose/types.ts'
 import type { Converting } from '../converting.ts'
-import type { WebSite } from '../network/sites.ts'
+import type { WebSite } from '../network/types.ts'
 import { faultOf, isGuard } from './handling.ts'
 import { isDockerProxy } from './other-proxies.ts'
 import { isUsualEntryPoint, notFound, planRoutes } from './routes.ts'

@@ -1,9 +1,7 @@
-// How labels for a reverse proxy become Ingresses. Traefik's model is used for all proxies:
-//
-//   traefik.ts, other-proxies.ts   read the labels into routers, with middlewares.ts for what each middleware does
-//   routes.ts                      decides which router gets each path of each host
-//   ingresses.ts                   writes one Ingress for each
-import type { Middlewares } from '../../../ingress/model/ingress/middlewares.ts'
+// The model by which labels for a reverse proxy become Ingresses. It is Traefik's, for all proxies. traefik.ts and
+// other-proxies.ts read the labels into routers, with middlewares.ts for what each middleware does. routes.ts decides
+// which router gets each path of each host, and ingresses.ts writes one Ingress for each.
+import type { Middlewares } from '../../../ingress/model/ingress/settings.ts'
 import type { Origin, Service } from '../../compose/types.ts'
 import type { PathMatcher, Rule } from './rule.ts'
 

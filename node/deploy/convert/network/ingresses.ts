@@ -8,7 +8,7 @@ import type { Converting } from '../converting.ts'
 import { hashOf, objectName } from '../names.ts'
 import type { ServedHost } from '../types.ts'
 import { ingressAnnotations } from './allow.ts'
-import type { WebSite } from './sites.ts'
+import type { WebSite } from './types.ts'
 
 type Annotations = Readonly<Record<string, string>>
 

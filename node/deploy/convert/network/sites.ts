@@ -3,28 +3,13 @@
 import type { Origin, Port, Project, Service } from '../../compose/types.ts'
 import { Converting, flagOrigin } from '../converting.ts'
 import { offersBeside, planLabelSites } from '../labels/sites.ts'
-import type { LabelRoute, OfferedRoute } from '../labels/types.ts'
+import type { OfferedRoute } from '../labels/types.ts'
 import { objectName } from '../names.ts'
 import type { ConvertOptions } from '../types.ts'
 import { hostNameOf, plainHost } from './host-names.ts'
+import type { WebSite } from './types.ts'
 
-/** The hosts of a service. */
-export interface WebSite {
-  readonly hosts: readonly string[]
-  /** The path prefixes that it serves on each of them. */
-  readonly paths: readonly string[]
-  /** The port of the container, which speaks HTTP. */
-  readonly port: number
-  readonly isPortGuessed: boolean
-  /** Whether the Ingress keeps some clients out, besides by `x-shoal.allow`. */
-  readonly isGuarded: boolean
-  /** If it comes from labels: which of the paths each host has, and how they are served. */
-  readonly routes?: readonly LabelRoute[]
-  /** Further ports to which its routes lead. */
-  readonly otherPorts?: readonly number[]
-  /** Further hosts, each with the one to which it redirects. */
-  readonly redirects?: ReadonlyMap<string, string>
-}
+export type { WebSite }
 
 const usualWebPorts = [80, 8080, 3000, 8000]
 

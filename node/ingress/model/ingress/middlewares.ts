@@ -2,6 +2,7 @@
 // it. Pure.
 import { isEqual, isTrue, objectIn, objectsIn, stringIn, stringsIn } from '../../../objects/access.ts'
 import type { Json, JsonObject } from '../../../objects/json.ts'
+import type { HeaderValues, Middlewares, PathChange, Replacement } from './settings.ts'
 import { addresses, type Format, token } from './values.ts'
 
 /** By its domain and its name, a node that does not know it closes the route (unhonoured.ts). */
@@ -9,43 +10,6 @@ export const middlewaresAnnotation = 'shoal.ingress.kubernetes.io/middlewares'
 
 /** Closes the routes of an Ingress, on older nodes too. Its value says why. */
 export const closedAnnotation = 'shoal.ingress.kubernetes.io/closed-by-middlewares'
-
-/** Every match of an RE2 expression is replaced. The replacement may have `$1`, `${1}` and `${name}`, as in Go. */
-export interface Replacement {
-  readonly regex: string
-  readonly replacement: string
-}
-
-/** A request is redirected if the replacement changes its URL. */
-export interface Redirect extends Replacement {
-  readonly permanent: boolean
-}
-
-/** Changes the path for the backend: removes the first of the prefixes that it has, or replaces in it. */
-export type PathChange = { readonly strip: readonly string[] } | Replacement
-
-/** Values by the names of headers. An empty one removes the header. */
-export type HeaderValues = Readonly<Record<string, string>>
-
-/** The value of the annotation, as JSON. */
-export interface Middlewares {
-  /** Paths of the type ImplementationSpecific match all that begins with their text. */
-  readonly textPrefixes?: boolean | undefined
-  /** The paths answer 404, so that a shorter prefix does not serve them. */
-  readonly notFound?: boolean | undefined
-  /** Further lists of addresses, with commas. A client must be in each, and in the allowlist of the Ingress. */
-  readonly allowlists?: readonly string[] | undefined
-  /** The backend gets the header Authorization of basic authentication. */
-  readonly keepsAuthorization?: boolean | undefined
-  /** The header in which the backend gets the user of basic authentication. */
-  readonly userHeader?: string | undefined
-  /** The client gets a refusal of the external server as it is, such as a redirect to a sign-in page. */
-  readonly relaysRefusals?: boolean | undefined
-  readonly redirects?: readonly Redirect[] | undefined
-  readonly paths?: readonly PathChange[] | undefined
-  readonly requestHeaders?: HeaderValues | undefined
-  readonly responseHeaders?: HeaderValues | undefined
-}
 
 /** Whether a header can have this name and this value. */
 export const isHeader = (name: string, value: string): boolean =>

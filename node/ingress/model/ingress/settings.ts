@@ -1,7 +1,6 @@
 // What the annotations of an Ingress ask for, as plain data. annotations.ts reads them, and the proxy of every peer
 // acts on them. Texts that are called templates may hold the variables of variables.ts.
 import type { AddressRange } from '../../../objects/address-ranges.ts'
-import type { Middlewares } from './middlewares.ts'
 
 /** Users and passwords from a Secret of the Ingress' namespace. */
 export interface BasicAuth {
@@ -92,6 +91,43 @@ export interface BackendEncryption {
   /** Undefined: the name of the Service in DNS. */
   readonly name: string | undefined
   readonly sendsName: boolean
+}
+
+/** Every match of an RE2 expression is replaced. The replacement may have `$1`, `${1}` and `${name}`, as in Go. */
+export interface Replacement {
+  readonly regex: string
+  readonly replacement: string
+}
+
+/** A request is redirected if the replacement changes its URL. */
+export interface Redirect extends Replacement {
+  readonly permanent: boolean
+}
+
+/** Changes the path for the backend: removes the first of the prefixes that it has, or replaces in it. */
+export type PathChange = { readonly strip: readonly string[] } | Replacement
+
+/** Values by the names of headers. An empty one removes the header. */
+export type HeaderValues = Readonly<Record<string, string>>
+
+/** The value of the annotation of middlewares.ts. */
+export interface Middlewares {
+  /** Paths of the type ImplementationSpecific match all that begins with their text. */
+  readonly textPrefixes?: boolean | undefined
+  /** The paths answer 404, so that a shorter prefix does not serve them. */
+  readonly notFound?: boolean | undefined
+  /** Further lists of addresses, with commas. A client must be in each, and in the allowlist of the Ingress. */
+  readonly allowlists?: readonly string[] | undefined
+  /** The backend gets the header Authorization of basic authentication. */
+  readonly keepsAuthorization?: boolean | undefined
+  /** The header in which the backend gets the user of basic authentication. */
+  readonly userHeader?: string | undefined
+  /** The client gets a refusal of the external server as it is, such as a redirect to a sign-in page. */
+  readonly relaysRefusals?: boolean | undefined
+  readonly redirects?: readonly Redirect[] | undefined
+  readonly paths?: readonly PathChange[] | undefined
+  readonly requestHeaders?: HeaderValues | undefined
+  readonly responseHeaders?: HeaderValues | undefined
 }
 
 /** What holds for a request before a backend is asked, and for its answer. */

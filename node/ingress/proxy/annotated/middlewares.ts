@@ -1,7 +1,8 @@
 // Applies the annotation for Traefik's middlewares to a request: redirects, the path for the backend, and headers.
 // Pure. Source: Traefik documentation, "HTTP Middlewares".
-import { type HeaderValues, type Middlewares, replacementsOf } from '../../model/ingress/middlewares.ts'
+import { replacementsOf } from '../../model/ingress/middlewares.ts'
 import { readTarget } from '../../model/ingress/paths.ts'
+import type { HeaderValues, Middlewares } from '../../model/ingress/settings.ts'
 import type { RequestFacts } from '../../model/ingress/variables.ts'
 import type { HeaderEdits } from '../forwarding.ts'
 import type { OwnAnswer } from '../types.ts'

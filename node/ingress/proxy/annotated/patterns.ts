@@ -2,9 +2,8 @@
 // the length of the text, so that no request can keep the proxy busy. Source: ingress-nginx documentation, "Ingress
 // Path Matching".
 import { RE2JS } from 're2js'
-import type { Replacement } from '../../model/ingress/middlewares.ts'
 import { asAscii, mostPatternLength } from '../../model/ingress/paths.ts'
-import type { Canary } from '../../model/ingress/settings.ts'
+import type { Canary, Replacement } from '../../model/ingress/settings.ts'
 
 /** What of a route its pattern is made of. */
 interface Patterned {

@@ -178,6 +178,14 @@ describe('deploy / convert / labels', () => {
     equal(await site.status('/a', { headers: { 'x-size': '300000' } }), 500)
   })
 
+  // Traefik 3.7.1 serves the second request, and later versions refuse it.
+  it('strips a prefix, but makes no dot segment by that', async () => {
+    serve(web(host, ...using('stripprefix.prefixes=/api')))
+    const { url, headers } = await site.echo('/api/a?b', { headers: { 'x-forwarded-prefix': '/own' } })
+    deepEqual([url, headers['x-forwarded-prefix']], ['/a?b', '/api'])
+    equal(await site.status('/api../admin'), 400)
+  })
+
   it('admits only those whom the labels and the owner both admit', async () => {
     const services = { web: labelled(host, ...using('ipwhitelist.sourcerange=127.0.0.2, 127.0.0.3')) }
     const routes = new Map([['web.test', { site: false, ranges: ['127.0.0.3/32', '127.0.0.4/32'] }]])
