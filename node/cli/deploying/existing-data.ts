@@ -116,7 +116,8 @@ const addressOf = ({ node = hostname(), path }: DataSource): string => `${node}:
 async function isSameFolder(moving: Moving, local: LocalData | undefined, docker: DataSource): Promise<boolean> {
   if (local?.path !== docker.path) return false
   const here = await measureIfPossible(moving, local)
-  if (here === undefined) return false
+  // A preview is made while the containers still write, so two measures would differ.
+  if (here === undefined || moving.flags.diff === true) return here !== undefined
   await checkUnused(moving, docker)
   return here.changedMs === (await measure(moving, docker)).changedMs
 }
@@ -153,10 +154,9 @@ async function staleConcern(
   const onNodes = surveys
     .filter(({ survey: answer }) => answer !== undefined)
     .map(({ node }) => ({ claim, node, title: address, path: address.slice(node.length + 1) }))
-  const source = [...onNodes, ...local].find((each) => addressOf(each) === address)
+  const [source, onNode] = [...local, ...onNodes].filter((each) => addressOf(each) === address)
   if (source === undefined) return []
-  await checkUnused(moving, source)
-  const now = await measureIfPossible(moving, source)
+  const now = (await measureIfPossible(moving, source)) ?? (onNode && (await measureIfPossible(moving, onNode)))
   if (now === undefined || String(now.changedMs) === annotations[dataChangedAnnotation]) return []
   const deletion = `shoal volume delete ${moving.conversion.namespace}/${claim}`
   const lines = [

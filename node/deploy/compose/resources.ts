@@ -61,6 +61,7 @@ function copySettingsOf(extension: Field): Volume['copySettings'] {
 function volumeOf(key: string, field: Field): Volume {
   return {
     ...resourceOf(key, field),
+    hasOwnName: field.get('name').text() !== undefined,
     driver: field.get('driver').text(),
     driverOptions: field.get('driver_opts').record(),
     sizeBytes: field.get('x-shoal').get('size').bytes(),

@@ -301,6 +301,8 @@ export interface Resource extends Written {
 }
 
 export interface Volume extends Resource {
+  /** Whether it has a `name`. Otherwise Docker puts the project's name before its key. */
+  readonly hasOwnName?: boolean
   readonly driver: string | undefined
   readonly driverOptions: Readonly<Record<string, string>>
   /** `x-shoal.size`. */

@@ -25,7 +25,7 @@ exit 1`
 const ofNode = (program: string): string => `/node/ld.so --library-path /node /node/${program}`
 
 /** Gives the space of a partial copy back. A deleted volume is kept for days. */
-export const discardScript = 'find /volume -mindepth 1 -delete'
+export const discardScript = 'find /volume -mindepth 1 -maxdepth 1 -exec rm -rf {} +'
 
 /** Prints the volume's block size, its blocks and its free ones, and whether the node lends GNU tar. */
 export const inspectScript = `set -e
@@ -41,7 +41,7 @@ ${opensModes ? 'chmod -R a+rwX /volume &&' : ''} sync -f /volume`
 }
 
 /** Copies the node's folder, and prints the kilobytes that have arrived every few seconds. */
-export const copyFolderScript = `while sleep 5; do busybox du -sk /volume 2>/dev/null; done </dev/null &
+export const copyFolderScript = `while sleep 5 >/dev/null 2>&1; do busybox du -sk /volume 2>/dev/null; done </dev/null &
 ${ofNode('cp')} -a /folder/. /volume/ && sync -f /volume
 status=$?
 kill $!

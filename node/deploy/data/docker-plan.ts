@@ -36,9 +36,9 @@ function dataOn(
     .flatMap((container) => container.mounts.filter(({ target }) => isWholeClaim(container.service, target)))
     .find(({ source }) => filled.includes(source))
   if (used !== undefined) return { path: used.source, volume: used.volume }
-  const [key, declared] = [...project.volumes].find(([, { name }]) => objectName(name) === claim) ?? []
+  const declared = [...project.volumes.values()].find(({ name }) => objectName(name) === claim)
   if (declared === undefined) return undefined
-  const name = declared.name !== key ? declared.name : `${project.name}_${declared.name}`
+  const name = declared.hasOwnName === true ? declared.name : `${project.name}_${declared.name}`
   const found = volumes.find((volume) => volume.name === name)
   return found && { path: found.folder, volume: name }
 }

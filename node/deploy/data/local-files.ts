@@ -28,12 +28,16 @@ export const attributeOptions = [
 /** Throws SHOAL_DATA_UNREADABLE with the first entry that this user cannot read. */
 export async function measureLocal({ path: root, title }: DataSource): Promise<FolderMeasure> {
   const waiting: Buffer[] = []
+  /** The files with several names that have been counted. */
+  const linked = new Set<string>()
   let bytes = 0
   let changedMs = 0
   async function visit(path: Buffer, look: typeof lstat): Promise<void> {
     try {
       const stats = await look(path, { bigint: true })
-      bytes += Number(stats.blocks) * blockBytes
+      const inode = `${stats.dev} ${stats.ino}`
+      if (!linked.has(inode)) bytes += Number(stats.blocks) * blockBytes
+      if (stats.isFile() && stats.nlink > 1) linked.add(inode)
       changedMs = Math.max(changedMs, Number(stats.ctimeMs))
       if (stats.isFile()) await access(path, constants.R_OK)
       if (!stats.isDirectory()) return

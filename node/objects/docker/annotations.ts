@@ -11,7 +11,7 @@ export const stopSignalAnnotation = 'shoal.dev/stop-signal'
 export const readyAfterAnnotation = 'shoal.dev/ready-after-seconds'
 /** The names of the hostPath volumes that containers get as devices, separated by commas. */
 export const devicesAnnotation = 'shoal.dev/devices'
-/** A folder in which the Pod's containers get the node's `cp`, its libraries, and their loader as `ld.so`. */
+/** A folder in which the Pod's containers get the node's `cp` and `tar`, their libraries, and `ld.so`. */
 export const nodeCpAnnotation = 'shoal.dev/node-cp'
 
 /** Where Docker's DNS server listens inside each container. */

@@ -38,7 +38,8 @@ describe('e2e / sites / existing data', function () {
     ...process.env,
     SHOAL_HOME: cluster.home,
     KUBECONFIG: cluster.kubeconfig,
-    DOCKER_HOST: daemon.environment['DOCKER_HOST'],
+    // As on a laptop, the command has no way to the node's Docker.
+    DOCKER_HOST: `unix://${folder}/none.sock`,
   })
   const sh = (name: string, script: string): string =>
     execFileSync('bash', ['-ec', script], { cwd: join(folder, name), encoding: 'utf8' }).trim()
@@ -182,7 +183,14 @@ describe('e2e / sites / existing data', function () {
     await refused(/it changed during the copy|changed as we read it/, 'cut', [], { onCopy })
     await refused(/copying/, 'cut', [], { onCopy: (pid) => process.kill(pid, 'SIGKILL') })
     deepEqual(await claims('cut'), ['folder-data'])
-    match(await deployed('cut'), /copying/)
+    // The pause makes the copy long enough for a line of progress.
+    const pause = (pid: number): void => {
+      process.kill(pid, 'SIGSTOP')
+      setTimeout(() => process.kill(pid, 'SIGCONT'), 6_000)
+    }
+    const { status, said } = await deploy('cut', [], { onCopy: pause })
+    equal(status, 0, said)
+    match(said, /\.\/data: [\d.]+ [kM]B of 157\.\d MB/)
     equal(await inApp('cut', describeTree, '/data'), await underDocker(join(folder, 'cut/data'), describeTree))
   })
 

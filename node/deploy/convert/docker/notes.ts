@@ -62,9 +62,10 @@ function networkNotes({ service, isJob }: Planned, { project }: Converting): rea
 function storageNotes({ service, storage }: Planned, { project }: Converting): readonly Note[] {
   const tmpfs = service.mounts.find(({ type }) => type === 'tmpfs')
   const volume = service.mounts.find(({ type }) => type === 'volume')
-  const incomplete = service.mounts.find(({ source = '' }) => {
+  const incomplete = service.mounts.find(({ source = '', target }) => {
     const bound = project.bound.get(source)
-    return bound?.kind === 'folder' && bound.hasLinksOrEmptyFolders === true
+    const isData = storage.mountings.some((each) => each.target === target && each.backing.kind === 'claim')
+    return !isData && bound?.kind === 'folder' && bound.hasLinksOrEmptyFolders === true
   })
   return [
     [tmpfs?.at(), 'a tmpfs is mounted without noexec, and keeps its files when the container restarts'],
