@@ -9,14 +9,19 @@ import { offeredRoutes } from '../../deploy/convert/network/sites.ts'
 import { selectServices, withDependencies, withFollowed } from '../../deploy/convert/selection.ts'
 import { importsIn } from '../../deploy/convert/storage/imports.ts'
 import type { Conversion, ConvertOptions, ProjectObject } from '../../deploy/convert/types.ts'
-import type { DataCopies } from '../../deploy/data/types.ts'
 import { examineDatabases, refuseCertainHarm } from '../../deploy/databases/checking.ts'
 import { databaseFindings } from '../../deploy/databases/findings.ts'
 import { recorder } from '../../deploy/history/recording.ts'
 import { readRecord } from '../../deploy/history/store.ts'
 import { findBuilders, namesRemoteDocker } from '../../deploy/images/builder.ts'
 import { checkAnnotations, lostAnnotations } from '../../deploy/rollout/annotations.ts'
-import { deploy, type Deployed, type DeployOptions, previewDeployment } from '../../deploy/rollout/deploy.ts'
+import {
+  deploy,
+  type Deployed,
+  type DeployOptions,
+  type PlanCopies,
+  previewDeployment,
+} from '../../deploy/rollout/deploy.ts'
 import { servicesUnwell } from '../../deploy/rollout/errors.ts'
 import { unfilledClaims } from '../../deploy/rollout/importing.ts'
 import { hostsOf, isWorkload, keyOf, pathsOf, serviceOf } from '../../deploy/rollout/kinds.ts'
@@ -143,7 +148,7 @@ function keepsData(object: ProjectObject): boolean {
 }
 
 async function rollOutAndReport(
-  { context, services, remarks, deploying, data }: Run & { readonly data: DataCopies },
+  { context, services, remarks, deploying, data }: Run & { readonly data: PlanCopies },
   connection: Connection,
   conversion: Conversion,
   live: readonly ProjectObject[],

@@ -8,6 +8,7 @@ import type { Project } from '../../deploy/compose/types.ts'
 import { dataFolders, type LocalData } from '../../deploy/convert/storage/binds.ts'
 import { dataFromAnnotation, importsIn, dataChangedAnnotation } from '../../deploy/convert/storage/imports.ts'
 import type { Conversion, ConvertOptions, ProjectObject } from '../../deploy/convert/types.ts'
+import { planCopies } from '../../deploy/data/copying.ts'
 import {
   checkTakenFolder,
   dockerSource,
@@ -21,6 +22,7 @@ import { dockerDataUnchecked, volumeAwaited } from '../../deploy/data/errors.ts'
 import { measureLocal } from '../../deploy/data/local-files.ts'
 import { localWriters } from '../../deploy/data/local-writers.ts'
 import type { DataCopies, DataSource } from '../../deploy/data/types.ts'
+import type { PlanCopies } from '../../deploy/rollout/deploy.ts'
 import { isVolume } from '../../deploy/rollout/kinds.ts'
 import { isStopped } from '../../deploy/rollout/stopping.ts'
 import type { FolderMeasure, NodeSurvey } from '../../objects/docker/survey.ts'
@@ -207,11 +209,11 @@ const isCopied = ({ way }: LocalData): boolean => way === 'copy'
 export async function previewCopies(moving: Moving): Promise<readonly string[]> {
   const { fresh, offered } = await find(moving)
   const sources = [...offered, ...besides(fresh, offered).filter(isCopied)]
-  return sources.map(({ title, claim }) => `+ a copy of ${title} in persistentvolumeclaim/${claim}`)
+  return sources.map(({ title, claim }) => `+ a copy of ${title} in the volume ${claim}`)
 }
 
 /** The copies to make. Undefined if the person does not want to go on. Throws what deploy/data/errors.ts declares. */
-export async function chooseCopies(moving: Moving): Promise<DataCopies | undefined> {
+export async function chooseCopies(moving: Moving): Promise<PlanCopies | undefined> {
   const { context, flags, connection, converting, conversion } = moving
   const { local, fresh, offered, surveys } = await find(moving)
   const concerns: Concern[] = []
@@ -228,7 +230,7 @@ export async function chooseCopies(moving: Moving): Promise<DataCopies | undefin
   for (const { claim, title } of sources)
     if (mountsOfClaim(converting.live ?? [], claim).some(({ pod }) => pod.restartPolicy !== 'Never'))
       throw volumeAwaited.make({ claim, source: title })
-  return {
+  const copies: DataCopies = {
     sources,
     addressOf,
     sizeText,
@@ -236,4 +238,5 @@ export async function chooseCopies(moving: Moving): Promise<DataCopies | undefin
     measure: (source) => measure(moving, source),
     exec: async (...args) => (await import('../streams/wrapper.ts')).execCommand(connection.access, ...args),
   }
+  return (wanted, live) => planCopies(copies, wanted, live)
 }

@@ -8,6 +8,7 @@ import type { Pod } from '../../objects/generated/core-v1.ts'
 import { isPodTerminal } from '../../objects/pods/lifecycle.ts'
 import { dataFromAnnotation, importPendingAnnotation, dataChangedAnnotation } from '../convert/storage/imports.ts'
 import type { ProjectObject, WorkloadObject } from '../convert/types.ts'
+import type { VolumeCopy } from '../rollout/deploy.ts'
 import { healthOf } from '../rollout/health.ts'
 import { isVolume, keyOf, serviceOf, typeOf } from '../rollout/kinds.ts'
 import { defaultTimeoutMs, stuckMs } from '../rollout/limits.ts'
@@ -29,30 +30,15 @@ const reserveBytes = 1024 ** 3
 const discardTimeoutMs = 60_000
 
 /** One volume to fill. */
-export interface PlannedCopy {
+interface PlannedCopy {
   readonly source: DataSource
   readonly claim: ProjectObject
   readonly job: WorkloadObject
   readonly copies: DataCopies
 }
 
-/** The copies into those volumes that do not exist. Data of a node comes first: it decides where the others go. Pure. */
-export function planCopies(
-  copies: DataCopies | undefined,
-  wanted: readonly ProjectObject[],
-  live: readonly ProjectObject[],
-): readonly PlannedCopy[] {
-  if (copies === undefined) return []
-  const sources = copies.sources.toSorted((a, b) => Number(a.node === undefined) - Number(b.node === undefined))
-  return sources.flatMap((source) => {
-    const claim = wanted.filter(isVolume).find(({ metadata }) => metadata.name === source.claim)
-    if (claim === undefined || live.map(keyOf).includes(keyOf(claim))) return []
-    return [{ source, claim, job: copyJob(source, claim, wanted), copies }]
-  })
-}
-
 /** Creates the volume with its mark. The annotations are not applied, so later deployments keep them. */
-export async function createPending(session: Session, { source, claim, copies }: PlannedCopy): Promise<void> {
+async function createPending(session: Session, { source, claim, copies }: PlannedCopy): Promise<void> {
   const annotations = { [dataFromAnnotation]: copies.addressOf(source), [importPendingAnnotation]: 'true' }
   await session.checkpoint()
   await session.client
@@ -181,7 +167,7 @@ async function copyAndVerify(transfer: Transfer): Promise<FolderMeasure> {
 }
 
 /** Fills a pending volume. Answers the Job's failure if it does not start. Throws what errors.ts declares. */
-export async function copyData(session: Session, planned: PlannedCopy): Promise<Failure | undefined> {
+async function copyData(session: Session, planned: PlannedCopy): Promise<Failure | undefined> {
   const { source, claim, job } = planned
   await apply(session, job)
   const pod = await runningPod(session, job)
@@ -196,4 +182,20 @@ export async function copyData(session: Session, planned: PlannedCopy): Promise<
   await remove(session, [job])
   session.say(`the volume ${source.claim} has the data now; ${source.title} is unchanged, and is no longer used`)
   return undefined
+}
+
+/** The copies into those volumes that do not exist. Data of a node comes first: it decides where the others go. */
+export function planCopies(
+  copies: DataCopies,
+  wanted: readonly ProjectObject[],
+  live: readonly ProjectObject[],
+): readonly VolumeCopy[] {
+  const sources = copies.sources.toSorted((a, b) => Number(a.node === undefined) - Number(b.node === undefined))
+  return sources.flatMap((source): readonly VolumeCopy[] => {
+    const claim = wanted.filter(isVolume).find(({ metadata }) => metadata.name === source.claim)
+    if (claim === undefined || live.map(keyOf).includes(keyOf(claim))) return []
+    const planned = { source, claim, job: copyJob(source, claim, wanted), copies }
+    const begin = (session: Session): Promise<void> => createPending(session, planned)
+    return [{ job: planned.job, begin, complete: (session) => copyData(session, planned) }]
+  })
 }

@@ -6,8 +6,6 @@ import { messageOf } from '../../base/errors.ts'
 import type { Client } from '../../client/client.ts'
 import { isMachineClaim } from '../../objects/volumes/host-folders.ts'
 import type { Conversion, ProjectObject, Workload } from '../convert/types.ts'
-import { copyData, createPending, planCopies, type PlannedCopy } from '../data/copying.ts'
-import type { DataCopies } from '../data/types.ts'
 import { diffLines } from './diff.ts'
 import { clusterSilent, deployFailed, deployInterrupted, lockLost } from './errors.ts'
 import { goBack } from './going-back.ts'
@@ -36,6 +34,18 @@ export interface Recorder {
   readonly finish: (session: Session, live: readonly ProjectObject[]) => Promise<ReadonlySet<string>>
 }
 
+/** The copy of existing data into a new volume. */
+export interface VolumeCopy {
+  readonly job: ProjectObject
+  /** Creates the volume, marked as unfilled. */
+  readonly begin: (session: Session) => Promise<void>
+  /** Fills it and removes the mark. Answers the Job's failure if that does not start. */
+  readonly complete: (session: Session) => Promise<Failure | undefined>
+}
+
+/** Answers the copies into those wanted volumes that do not exist. It is called under the lock. */
+export type PlanCopies = (wanted: readonly ProjectObject[], live: readonly ProjectObject[]) => readonly VolumeCopy[]
+
 /** What a deployment uses of the command that it runs in. */
 export interface DeployDeps {
   readonly client: Client
@@ -49,7 +59,7 @@ export interface DeployDeps {
   readonly signal: AbortSignal
   readonly history?: Recorder
   /** The existing data with which new volumes begin. */
-  readonly data?: DataCopies
+  readonly data?: PlanCopies
 }
 
 /** What the user has chosen. */
@@ -76,7 +86,7 @@ interface Prepared {
   readonly rehearsed: ReadonlyMap<string, unknown>
   readonly plan: Plan
   readonly imports: readonly PlannedImport[]
-  readonly copies: readonly PlannedCopy[]
+  readonly copies: readonly VolumeCopy[]
   readonly earlier: readonly Earlier[]
   /** Whether what runs is the result of a deployment that has worked. */
   readonly hasWorkedOut: boolean
@@ -94,7 +104,7 @@ export async function previewDeployment(conversion: Conversion, deps: SessionDep
   return [...diffLines(plan, live, rehearsed), ...copies]
 }
 
-async function prepare(session: Session, conversion: Conversion, data: DataCopies | undefined): Promise<Prepared> {
+async function prepare(session: Session, conversion: Conversion, data: PlanCopies | undefined): Promise<Prepared> {
   const wanted = conversion.objects.filter(({ kind }) => kind !== 'Namespace')
   const live = await readOwn(session, conversion)
   const rehearsed = await rehearseAll(session, wanted)
@@ -102,7 +112,7 @@ async function prepare(session: Session, conversion: Conversion, data: DataCopie
   const staying = live.filter((object) => !leftovers.includes(object))
   const changes = planDeployment({ wanted, live: staying, rehearsed, inactive: conversion.inactive })
   const imports = planImports(conversion, live)
-  const copies = planCopies(data, wanted, staying)
+  const copies = data?.(wanted, staying) ?? []
   const obstacles = new Set([...leftovers, ...changes.obstacles, ...imports.flatMap(({ users }) => users)])
   const plan = { ...changes, obstacles: [...obstacles] }
   const running = await readRunning(session)
@@ -181,11 +191,11 @@ async function goForward(
     const fatal = await importFolder(session, planned)
     if (fatal !== undefined) return { fatal, tolerated: [] }
   }
-  for (const planned of copies) await createPending(session, planned)
+  for (const copy of copies) await copy.begin(session)
   for (const object of foundations) await apply(session, object)
   // Only now do the Services tell the scheduler where the project belongs.
-  for (const planned of copies) {
-    const fatal = await copyData(session, planned)
+  for (const copy of copies) {
+    const fatal = await copy.complete(session)
     if (fatal !== undefined) return { fatal, tolerated: [] }
   }
   const result = await rollOut(session, steps, timeoutMs)
