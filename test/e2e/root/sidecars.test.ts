@@ -48,7 +48,7 @@ describe('e2e / root / services in the network of a sidecar', function () {
     const project = ['deploy', 'why'].includes(verb) ? [] : ['-p', 'media']
     const { status, stdout, stderr } = await cluster.shoal(verb, ...project, ...rest)
     equal(status, wanted, `shoal ${line}:\n${stdout}${stderr}`)
-    return stdout + stderr
+    return stdout + stderr.replace(/^Cluster: .*\n/m, '')
   }
 
   function deploy(version: string, flags = ''): Promise<string> {
