@@ -4,6 +4,7 @@ import type { WorkloadObject } from '../../deploy/convert/types.ts'
 import { containerStatusOf, isOneOff } from '../../deploy/operating/services.ts'
 import { serviceOf } from '../../deploy/rollout/kinds.ts'
 import { isStopped, replicasOf } from '../../deploy/rollout/stopping.ts'
+import { isTask } from '../../objects/docker/shared-network.ts'
 import type { Pod, PodSpec } from '../../objects/generated/core-v1.ts'
 import { isPodReady, isPodTerminal, podCondition } from '../../objects/pods/lifecycle.ts'
 import { ageCell } from '../../objects/times.ts'
@@ -91,7 +92,8 @@ export function containerRows(
   return services.flatMap((object) => {
     const own = pods.filter((pod) => serviceOf(pod) === serviceOf(object))
     const rows = own.map((pod) => rowOfPod(pod, nowMs))
-    if (object.kind === 'Job' || own.some((pod) => !isPodTerminal(pod) && !isOneOff(pod))) return rows
+    const runsOnce = object.kind === 'Job' || isTask(podSpecOf(object), serviceOf(object))
+    if (runsOnce || own.some((pod) => !isPodTerminal(pod) && !isOneOff(pod))) return rows
     const nothingRun = { Health: '', ExitCode: 0, Restarts: 0 }
     return [
       {

@@ -1,11 +1,12 @@
 // `network_mode: service:NAME`: one Pod for several services, each of which keeps what is its own.
 import { deepEqual, equal, match, throws } from 'node:assert/strict'
+import { containerRows } from '../../../../node/cli/running/containers.ts'
 import { mountsOf, templateOf } from '../../../../node/deploy/convert/live.ts'
 import { withDependencies, withPodMates } from '../../../../node/deploy/convert/selection.ts'
 import { byService } from '../../../../node/deploy/convert/sidecars/views.ts'
 import { databaseFindings } from '../../../../node/deploy/databases/findings.ts'
 import { factsOf } from '../../../../node/deploy/history/revisions.ts'
-import { settingsOf, sharedNetworkOf } from '../../../../node/objects/docker/shared-network.ts'
+import { podsOfServices, settingsOf, sharedNetworkOf } from '../../../../node/objects/docker/shared-network.ts'
 import { type Converted, converted, projectOf } from '../../../support/projects/folders.ts'
 
 const joined = 'network_mode: "service:vpn"'
@@ -71,6 +72,31 @@ describe('deploy / convert / services in the network of a sidecar', () => {
       [['db'], ['vpn', 'db'], ['last', 'vpn']],
     )
     deepEqual(withDependencies(result.conversion, ['last'], []), ['last', 'vpn', 'seed', 'app', 'db'])
+  })
+
+  it('each have a row in ps, whether they run, are done or are stopped', () => {
+    const more = `  seed: { image: a, ${joined}, deploy: { mode: replicated-job } }`
+    const deployed = pair('', '', more).one('Deployment', 'vpn')
+    const annotations = { 'shoal.dev/stopped-containers': 'app' }
+    const { metadata, spec } = deployed.spec?.template ?? {}
+    const status = (name: string, state: object) => ({
+      name,
+      state,
+      ready: true,
+      restartCount: 0,
+      image: '',
+      imageID: '',
+    })
+    const pod = {
+      metadata: { ...metadata, annotations: { ...metadata?.annotations, ...annotations } },
+      spec,
+      status: { containerStatuses: [status('vpn', { running: {} }), status('seed', { terminated: { exitCode: 0 } })] },
+    }
+    const services = byService({ ...deployed, metadata: { ...deployed.metadata, annotations } })
+    deepEqual(
+      containerRows(services, podsOfServices(pod), 0).map(({ Service, State }) => `${Service} ${State}`),
+      ['vpn running', 'app exited', 'seed exited'],
+    )
   })
 
   it('name a dependency that cannot be kept', () => {
