@@ -6,16 +6,17 @@ import { join } from 'node:path'
 import { installedFolders } from '../containerd/folders.ts'
 import { expecting, ifMissing } from '../platform/failures.ts'
 import { runCommand } from '../platform/processes.ts'
+import { killedStatus, unstartedStatus } from '../platform/standing-shells.ts'
 import { type LxcContainer, type LxcNeed, lxcNeeds } from './model/lxc.ts'
 
 const timeoutMs = 60_000
-/** From this status on, the program is missing or was killed, which says nothing of the container. */
-const firstStatusOfShell = 126
+/** These say nothing of the container. Any other may be a refusal: that of apparmor_parser is 243. */
+const inconclusive: ReadonlySet<number> = new Set([unstartedStatus, killedStatus])
 const emptyProfile = 'profile shoal-trial {}\n'
 
 async function isRefused(file: string, args: readonly string[], input = ''): Promise<boolean> {
   const { status } = await runCommand(file, args, { timeoutMs, input })
-  return status > 0 && status < firstStatusOfShell
+  return status !== 0 && !inconclusive.has(status)
 }
 
 function isWritable(path: string): boolean {

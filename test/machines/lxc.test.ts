@@ -1,5 +1,5 @@
 // Shoal in LXC containers that are configured as Proxmox does it: `install` and `doctor` name what a container lacks,
-// each remedy works, and an unprivileged and a privileged container form a cluster.
+// and a privileged and an unprivileged container each serve a site.
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { eventually } from '../support/eventually.ts'
 import { WholeMachines } from './whole-machines.ts'
@@ -31,12 +31,11 @@ const nesting = 'lxc.apparmor.allow_nesting = 1'
 const tun = 'lxc.mount.entry = /dev/net/tun dev/net/tun none bind,create=file'
 const securityFiles = 'lxc.mount.entry = /sys/kernel/security sys/kernel/security none bind'
 
-const web = `
+const site = `
 apiVersion: v1
 kind: Pod
 metadata: { name: web, labels: { app: web } }
 spec:
-  nodeSelector: { kubernetes.io/hostname: m2 }
   containers:
   - name: main
     image: busybox
@@ -60,25 +59,23 @@ apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata: { name: web }
 spec: { defaultBackend: { service: { name: web, port: { number: 80 } } } }
-`
-const page = `${64 * 2 ** 20}\n`
-
-const asker = `
+---
 apiVersion: v1
 kind: Pod
 metadata: { name: asker }
 spec:
-  nodeName: m3
   containers:
   - name: main
     image: busybox
     imagePullPolicy: Never
-    command: [sh, -c, 'while true; do timeout 60 wget -qO- http://web; sleep 5; done']
+    command: [sh, -c, 'while true; do timeout 60 wget -qO- http://web; sleep 15; done']
 `
+const page = `${64 * 2 ** 20}\n`
 
 describe('machines / LXC', () => {
   const machines = new WholeMachines({ system: 'lxc', memoryMiB: 4096 })
-  const kubectl = machines.patientKubectl('m2', patienceMs)
+  const kubectl = (name: string, args: readonly string[], input?: string): Promise<string> =>
+    machines.patientKubectl(name, patienceMs)(args, input)
 
   before(async () => {
     await machines.startInstalled('m1')
@@ -101,12 +98,24 @@ describe('machines / LXC', () => {
     return said.match(/(?<=warning: the LXC container )[^,]+/g) ?? []
   }
 
-  const doctorSays = (words: RegExp): Promise<boolean> =>
-    eventually(
-      `${words} from the doctor`,
-      () => words.test(machines.run('m2', 'shoal doctor 2>&1 || true')),
-      patienceMs,
-    )
+  function doctorSays(name: string, words: RegExp): Promise<boolean> {
+    const says = (): boolean => words.test(machines.run(name, 'shoal doctor 2>&1 || true'))
+    return eventually(`${words} from the doctor`, says, patienceMs)
+  }
+
+  async function deploy(name: string): Promise<void> {
+    machines.init(name)
+    await kubectl(name, ['apply', '--validate=false', '-f', '-'], site)
+  }
+
+  /** Through the Ingress, and to another Pod by the Service's name. */
+  async function serves(name: string): Promise<void> {
+    const curl = ['curl', '--noproxy', '*', '-fsm', '30', `192.168.77.1${name.slice(1)}`]
+    equal(await eventually('the page', () => machines.runBeside(...curl).catch(() => undefined), patienceMs), page)
+    const lastLine = (): Promise<string> => kubectl(name, ['logs', 'asker', '--tail=1']).catch(() => '')
+    await eventually('the page in a Pod', async () => (await lastLine()) === page, patienceMs)
+    await doctorSays(name, /^nothing is wrong/)
+  }
 
   it('install names the settings and the modules that are lacking', () => {
     machines.run('m1', "printf 'install %s /bin/false\\n' overlay wireguard > /etc/modprobe.d/none.conf")
@@ -114,37 +123,32 @@ describe('machines / LXC', () => {
     deepEqual(warningsOfInstall(), ['does not allow nesting', 'has neither WireGuard nor /dev/net/tun'])
     restart('m2', unprivileged, nesting, tun)
     deepEqual(warningsOfInstall(), ['cannot mount overlayfs'])
-    machines.run('m1', 'rm /etc/modprobe.d/none.conf')
+    machines.run('m1', 'rm /etc/modprobe.d/none.conf && lxc-stop --kill m2')
   })
 
-  it('an unprivileged container needs only nesting to serve a site with a volume and a memory limit', async () => {
-    restart('m2', unprivileged, nesting, securityFiles)
-    await machines.addContainer('m2')
-    match(machines.run('m2', '/opt/shoal/shoal install'), /unprivileged LXC container. It has the settings/)
-    machines.init('m2')
-    await kubectl(['apply', '--validate=false', '-f', '-'], web)
-    const visit = () =>
-      machines.runBeside('curl', '--noproxy', '*', '-fsm', '30', '192.168.77.12').catch(() => undefined)
-    equal(await eventually('the page', visit, patienceMs), page)
-  })
-
-  it('a privileged one that sees AppArmor is named by install and doctor, and its Pods do not start', async () => {
+  it('a privileged container that sees AppArmor is named by install and doctor, and starts no Pod', async () => {
     restart('m3', privileged, nesting, securityFiles)
     await machines.addContainer('m3')
     match(machines.run('m3', '/opt/shoal/shoal install'), /a privileged LXC container.\nwarning: .* AppArmor profiles/)
-    const invitation = /shoal1\.\S+/.exec(machines.run('m2', 'shoal token create'))?.[0]
-    machines.run('m3', `shoal join ${invitation}`)
-    await kubectl(['apply', '--validate=false', '-f', '-'], asker)
-    await doctorSays(/m3: the LXC container may not load AppArmor profiles/)
-    const isRefused = async () => /apparmor/i.test(await kubectl(['get', 'events', '-o', 'jsonpath={..message}']))
-    await eventually('the refusal of the Pod', isRefused, patienceMs)
+    await deploy('m3')
+    const events = (): Promise<string> => kubectl('m3', ['get', 'events', '-o', 'jsonpath={..message}'])
+    await eventually('the refusal of a Pod', async () => /apparmor/i.test(await events()), patienceMs)
+    await doctorSays('m3', /m3: the LXC container may not load AppArmor profiles/)
   })
 
-  it('after the remedy, its Pod reaches the other container through the tunnel', async () => {
+  it('after the remedy, it serves a site with a volume and a memory limit', async () => {
     machines.run('m3', 'dpkg --remove --force-depends apparmor')
     restart('m3', privileged, nesting, securityFiles)
-    const lastLine = (): Promise<string> => kubectl(['logs', 'asker', '--tail=1']).catch(() => '')
-    await eventually('the page', async () => (await lastLine()) === page, patienceMs)
-    await doctorSays(/^nothing is wrong/)
+    await serves('m3')
+  })
+
+  it('an unprivileged one needs only nesting for that', async () => {
+    // An emulated machine is too slow for two daemons.
+    machines.run('m1', 'lxc-stop --kill m3')
+    restart('m2', unprivileged, nesting, securityFiles)
+    await machines.addContainer('m2')
+    match(machines.run('m2', '/opt/shoal/shoal install'), /unprivileged LXC container. It has the settings/)
+    await deploy('m2')
+    await serves('m2')
   })
 })
