@@ -4,19 +4,18 @@ import { allowlistAnnotation } from '../../../../node/objects/services/allowed-c
 import type { FlagTable } from '../flag-table.ts'
 import { compose } from '../table/projects.ts'
 
-const labels = ['traefik.http.routers.web.rule=Host(`shop.example.org`)']
-
 /** See flag-table.ts. */
 export const flagTable: FlagTable = {
   onProject: [
     {
       command: 'deploy',
       args: '--yes',
-      unless: ['--routes=none', '--routes=site', '--routes=shop.example.org=192.0.2.0/24'],
+      unless: ['--routes=none', '--routes=site', '--routes=192.0.2.0/24'],
       rearranges: true,
       effect: 'serves the host of a label to everyone',
       arrange: (bench) => {
         const { client, namespace } = bench.project
+        const labels = [`traefik.http.routers.web.rule=Host("${namespace}.labels.test")`]
         compose(bench, { web: { image: 'one', expose: [80], labels } })
         return async () => {
           const { items } = await client.resource(ingresses).list({ namespace })
