@@ -97,6 +97,18 @@ function tolerationsOf(pod: PodSpec): PodSpec['tolerations'] {
   return [...(pod.tolerations ?? []), fullDisk]
 }
 
+/** A network policy keeps it from going round its service's sidecar, but lets protocols without ports pass. */
+function withoutIcmp(pod: PodSpec): PodSpec {
+  const noPing = { name: 'net.ipv4.ping_group_range', value: '1 0' }
+  const sysctls = [...(pod.securityContext?.sysctls ?? []).filter(({ name }) => name !== noPing.name), noPing]
+  const containers = pod.containers.map((container) => {
+    const { add = [], drop = [] } = container.securityContext?.capabilities ?? {}
+    const capabilities = { add: add.filter((name) => name !== 'NET_RAW'), drop: [...drop, 'NET_RAW'] }
+    return { ...container, securityContext: { ...container.securityContext, capabilities } }
+  })
+  return { ...pod, containers, securityContext: { ...pod.securityContext, sysctls } }
+}
+
 /** The Job never runs its command a second time. */
 export function oneOffJob(object: WorkloadObject, oneOff: OneOff): Job {
   const service = serviceOf(object)
@@ -125,7 +137,7 @@ export function oneOffJob(object: WorkloadObject, oneOff: OneOff): Job {
       labels: { ...without(metadata?.labels, isDropped), ...labels },
       annotations: { ...metadata?.annotations, ...oneOff.annotations },
     },
-    spec,
+    spec: sidecarOf(object) === undefined || pod.hostNetwork === true ? spec : withoutIcmp(spec),
   }
   return {
     metadata: { name: oneOff.name, namespace: object.metadata.namespace, labels, ownerReferences: ownedBy(object) },

@@ -125,7 +125,11 @@ describe('e2e / root / services in the network of a sidecar', function () {
   })
 
   it('gives a one-off container no way round the tunnel', async () => {
-    match(await shoal(`run --rm player ping -c2 -W1 ${siteAddress}`, 1), /reaches only the project[^]*100% packet loss/)
+    match(
+      await shoal(`run --rm player ping -c2 -W1 ${siteAddress}`, 1),
+      /reaches only the project[^]*permission denied/,
+    )
+    match(await shoal(`run --rm player nc -w2 ${siteAddress} 80`, 1), /timed out/)
   })
 
   it('cuts them off when the sidecar dies while the daemon is down, and brings them back', async () => {
