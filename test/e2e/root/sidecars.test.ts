@@ -170,7 +170,7 @@ describe('e2e / root / services in the network of a sidecar', function () {
     match(await shoal('rollback'), /player: this changes VERSION/)
     await provider.seesTraffic()
     const log = await shoal('logs --since 1h player')
-    match(log, /playing 1[^]*playing 2[^]*^player \| playing 1$/m)
+    match(log, /playing 1[^]*playing 2[^]*^player +\| playing 1$/m)
     doesNotMatch(log, /connecting/)
   })
 
