@@ -50,7 +50,8 @@ const db = {
   volumes: ['db:/var/lib/postgresql/data'],
 }
 const traefik = {
-  image: 'busybox',
+  // The program needs the loader of the C library, which this image has.
+  image: 'postgres:17',
   restart: 'unless-stopped',
   command: [
     ...['/traefik', '--global.checknewversion=false', '--global.sendanonymoususage=false'],
