@@ -49,27 +49,27 @@ icmp     1 29 src=10.0.0.1 dst=10.0.0.2 type=8 code=0 id=1 src=10.0.0.2 dst=10.0
     equal(out, '2\nhangs\nended\n')
   })
 
-  it('a client port whose SYN got no answer reaches another Pod, and established connections go on', () => {
+  it('a connection whose SYN got no answer reaches another Pod, and established connections go on', () => {
     const [before, after] = [elementsOf([rule(['10.244.1.2'])]), elementsOf([rule(['10.244.1.3'])])]
     const purge = purgeArguments({ kind: 'unanswered', target: { protocol: 'tcp', address: '10.244.1.2', port: 8080 } })
     const dropSyns = `add table ip gone
       add chain ip gone in { type filter hook input priority -200; }
-      add rule ip gone in ip daddr 10.244.1.2 tcp flags == syn drop`
-    const connect = (seconds: number): string =>
-      `socat -u TCP:10.96.0.80:80,bind=:21001,reuseaddr,connect-timeout=${seconds},readbytes=2 - || echo hangs`
+      add rule ip gone in ip daddr 10.244.1.2 tcp flags == syn counter drop`
+    const countSyns = `$(nft list chain ip gone in | grep -o 'packets [0-9]*' | cut -d' ' -f2)`
     const script = [
       load(wholeTable(context, before)),
       pods(2, 3),
       'exec 3<>/dev/tcp/10.96.0.80/80; read answer <&3',
       load(dropSyns),
-      connect(0.3),
+      'socat -u TCP:10.96.0.80:80,readbytes=2 - & client=$!',
+      `until [ ${countSyns} -gt 0 ]; do sleep 0.05; done`,
       load(change(before, after, chainsOf(before))),
-      connect(0.3),
+      `sent=${countSyns}; until [ ${countSyns} -gt $sent ]; do sleep 0.05; done; echo retried the old Pod`,
       `conntrack ${purge.join(' ')} > /dev/null`,
-      connect(10),
+      'wait $client',
       'echo more >&3; read answer <&3; echo $answer',
     ]
-    equal(inNamespace(script.join('\n')), 'hangs\nhangs\n3\nagain\n')
+    equal(inNamespace(script.join('\n')), 'retried the old Pod\n3\nagain\n')
   })
 
   it('lists, forgets by frontend, and takes nothing to forget for no failure', () => {
