@@ -2,12 +2,11 @@
 // link in the data can lead to a file of the node, and the volume may be of any storage class. Pure.
 import { nodeCpAnnotation } from '../../objects/docker/annotations.ts'
 import type { NodeAffinity } from '../../objects/generated/core-v1.ts'
-import { quoted } from '../../platform/standing-shells.ts'
 import { literal } from '../convert/environment.ts'
 import { podSpecOf } from '../convert/live.ts'
+import { copyFolderCommand, exactTar, ofNode } from '../convert/storage/copy-scripts.ts'
 import { type ProjectObject, serviceLabel, type WorkloadObject } from '../convert/types.ts'
 import { copyImage, jobNameOf } from '../rollout/importing.ts'
-import { attributeOptions } from './local-files.ts'
 import type { DataSource } from './types.ts'
 
 /** The container ends after so long without a command in it, as when the deployment was killed. */
@@ -22,8 +21,6 @@ while [ $idle -lt ${idleSeconds} ]; do
 done
 exit 1`
 
-const ofNode = (program: string): string => `/node/ld.so --library-path /node /node/${program}`
-
 /** Gives the space of a partial copy back. A deleted volume is kept for days. */
 export const discardScript = 'find /volume -mindepth 1 -maxdepth 1 -exec rm -rf {} +'
 
@@ -35,14 +32,14 @@ ${ofNode('tar')} --version 2>/dev/null | grep -o 'GNU tar' || true`
 
 /** Unpacks its input, and reads it to the end: the sender's own failure comes after the archive's end mark. */
 export function unpackScript(hasGnuTar: boolean, opensModes: boolean): string {
-  const tar = hasGnuTar ? `${ofNode('tar')} -p --warning=none ${attributeOptions.map(quoted).join(' ')}` : 'tar'
-  return `${tar} -x -f - --numeric-owner -C /volume && cat >/dev/null || { ${discardScript}; exit 1; }
+  const tar = hasGnuTar ? `${exactTar} -p --warning=none` : 'tar --numeric-owner'
+  return `${tar} -x -f - -C /volume && cat >/dev/null || { ${discardScript}; exit 1; }
 ${opensModes ? 'chmod -R a+rwX /volume &&' : ''} sync -f /volume`
 }
 
 /** Copies the node's folder, and prints the kilobytes that have arrived every few seconds. */
 export const copyFolderScript = `while sleep 5 >/dev/null 2>&1; do busybox du -sk /volume 2>/dev/null; done </dev/null &
-${ofNode('cp')} -a /folder/. /volume/ && sync -f /volume
+${copyFolderCommand} && sync -f /volume
 status=$?
 kill $!
 exit $status`

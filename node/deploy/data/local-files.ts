@@ -8,6 +8,7 @@ import type { FolderMeasure } from '../../objects/docker/survey.ts'
 import { failureCode } from '../../platform/failures.ts'
 import { outputOf } from '../../platform/piped-programs.ts'
 import { runCommand } from '../../platform/processes.ts'
+import { attributeOptions } from '../convert/storage/copy-scripts.ts'
 import { dataUnreadable } from './errors.ts'
 import type { DataSource } from './types.ts'
 
@@ -16,14 +17,6 @@ const blockBytes = 512
 /** So many entries are looked at side by side. */
 const entriesAtOnce = 64
 const slash = Buffer.from('/')
-
-/** Options of GNU tar for the attributes that a container without further privileges can set. */
-export const attributeOptions = [
-  '--acls',
-  '--xattrs',
-  '--xattrs-include=user.*',
-  '--xattrs-include=security.capability',
-]
 
 /** Throws SHOAL_DATA_UNREADABLE with the first entry that this user cannot read. */
 export async function measureLocal({ path: root, title }: DataSource): Promise<FolderMeasure> {

@@ -12,6 +12,7 @@ import {
   importsIn,
 } from '../convert/storage/imports.ts'
 import { machineClaim } from '../convert/storage/machine-paths.ts'
+import { copyFolderCommand } from '../convert/storage/copy-scripts.ts'
 import { type Conversion, type ProjectObject, serviceLabel, type WorkloadObject } from '../convert/types.ts'
 import { folderStillUsed } from './errors.ts'
 import { hasCompleted } from './jobs.ts'
@@ -23,10 +24,7 @@ import { apply, remove } from './writing.ts'
 /** The service's own image may have no shell. Any version of this one will do, and `shoal up` brings it along. */
 export const copyImage = 'docker.io/library/busybox:latest'
 
-/**
- * Takes the folder's name for messages, and `known` if the Job surely runs on the machine that has the data. A node
- * with Shoal 0.2.0 does not provide its cp.
- */
+/** Takes the folder's name for messages, and `known` if the Job surely runs on the machine that has the data. */
 const copyScript = `set -e
 [ -d /folder ] || { echo "$1 is not a folder"; exit 1; }
 entries=$(ls -A /folder)
@@ -34,11 +32,7 @@ if [ -z "$entries" ] && [ "$2" != known ]; then
   echo "$1 is empty on this machine: name its machine with node.hostname, or use a named volume to start empty"
   exit 1
 fi
-if [ -e /node/cp ]; then
-  /node/ld.so --library-path /node /node/cp -a /folder/. /volume/
-else
-  cp -a /folder/. /volume/
-fi
+${copyFolderCommand}
 chown "$(stat -c %u:%g /folder)" /volume
 chmod "$(stat -c %a /folder)" /volume
 sync -f /volume || sync`
