@@ -145,13 +145,15 @@ kill_machine() {
 
 # There is no boot loader, so the emulator has to start again with the kernel. It ends at a reboot with -no-reboot.
 reboot() {
+  local pid; pid=$(cat "$1.pid")
   on "$1" cat /vmlinuz > "$1.kernel"
   on "$1" systemd-run --quiet --on-active=1 --timer-property=AccuracySec=1 systemctl reboot
-  while [ -e "$1.pid" ]; do
+  while [ -e "/proc/$pid/exe" ]; do
     if [ "$SECONDS" -gt 600 ]; then echo "$1 has not shut down" >&2; exit 1; fi
     sleep 1
   done
-  kill_machine "$1"
+  rm -f "$1.pid" "$1.ssh"
+  SECONDS=0
   start "$1"
 }
 

@@ -162,9 +162,11 @@ offer_release() {
     echo 2.0 > "$work/debian-binary"
     dpkg-deb --ctrl-tarfile "$package" > "$work/control.tar"
     dpkg-deb --fsys-tarfile "$package" > "$work/data.tar"
-    ar rcS "$repository/$(basename "${package//%3a/.}")" "$work"/{debian-binary,control.tar,data.tar}
+    ar rcS "$repository/$(basename "$package")" "$work"/{debian-binary,control.tar,data.tar}
   done
   (cd "$repository" && dpkg-scanpackages . > Packages)
+  # As if downloaded already, which saves apt minutes of checksums.
+  ln "$repository"/*.deb root/var/cache/apt/archives
   rm -r "$work"
 }
 

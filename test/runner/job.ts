@@ -15,6 +15,8 @@ export interface Job {
   readonly after?: readonly string[]
   /** Jobs that name the same lock run one after the other. */
   readonly lock?: string
+  /** For a job that may take longer than an hour. */
+  readonly timeoutMs?: number
   /** Why it cannot run on this machine, or for this user. */
   readonly obstacle?: string | undefined
 }

@@ -91,6 +91,7 @@ export const declaredPackages: Readonly<Record<string, readonly string[]>> = {
   'machines-arm64': ['kmod', 'qemu-system-arm'],
   'machines-lxc': ['curl', 'rsync'],
   'machines-start': [...sshServer, ...builder],
+  'machines-upkeep': ['binutils', 'debian-archive-keyring', 'faketime', 'openssl', 'tcpdump'],
 }
 
 /** Whether a key of {@link declaredPackages} stands for this job. */

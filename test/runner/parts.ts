@@ -322,6 +322,7 @@ const machines = testsIn('test/machines').map((name) =>
     name: `machines-${name}`,
     command: `mocha --timeout 1800000 test/machines/${name}.test.ts`,
     ...onWholeMachines,
+    ...(name === 'upkeep' ? { timeoutMs: 3 * 60 * 60_000 } : {}),
   }),
 )
 

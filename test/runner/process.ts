@@ -43,7 +43,7 @@ export async function runJob(job: Job, logFile: string, signal: AbortSignal): Pr
       expecting(['ESRCH'], undefined)(error)
     }
   }
-  const timer = setTimeout(end, job.cores === 0 ? backgroundTimeoutMs : jobTimeoutMs)
+  const timer = setTimeout(end, job.cores === 0 ? backgroundTimeoutMs : (job.timeoutMs ?? jobTimeoutMs))
   signal.addEventListener('abort', end)
   await once(child, 'exit')
   signal.removeEventListener('abort', end)

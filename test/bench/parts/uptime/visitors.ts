@@ -15,10 +15,11 @@ export interface Pace {
   readonly requestEveryMs: number
   /** A request that takes longer has failed. */
   readonly timeoutMs: number
+  /** How long the application takes for a download, which gets that much more. */
+  readonly downloadMs: number
 }
 
-const usualPace: Pace = { requestEveryMs: 250, timeoutMs: 5_000 }
-const downloadMs = 8_000
+const usualPace: Pace = { requestEveryMs: 250, timeoutMs: 5_000, downloadMs: 8_000 }
 
 let lastRow = 0
 
@@ -36,6 +37,7 @@ export class Visitors {
   /** `dial` opens a connection to port 443 of the machine through which they come. */
   constructor(dial: () => Socket, certificate: string, pace = usualPace) {
     this.#pace = pace
+    const { downloadMs } = pace
     const secureContext = createSecureContext({ ca: certificate })
     for (const agent of [this.#kept, this.#fresh]) {
       agent.createConnection = () => connect({ socket: dial(), servername: host, secureContext })
