@@ -212,7 +212,12 @@ export class Archives {
   async #taggedAs(name: string): Promise<string | undefined> {
     const [repository = '', digest] = name.split('@')
     if (digest === undefined) return undefined
-    return (await this.#list()).find(
+    // Without the list the image is pulled, which the runtime can do while ctr is missing or being upgraded.
+    const listed = await this.#list().catch((error: unknown) => {
+      this.#deps.logger.warn('an image could not be looked for under its tags', { image: name, error })
+      return []
+    })
+    return listed.find(
       (image) =>
         image.digest === digest &&
         !image.reference.includes('@') &&

@@ -61,9 +61,9 @@ describe('copies / restic / restic', () => {
   })
 
   it('calls a copy damaged only if the cause is not on this machine', async () => {
-    await rejects(running('exit 1').check(0), copyDamaged.is)
+    await rejects(running('echo pack is damaged >&2; exit 1').check(0), copyDamaged.is)
     match(lastArguments(), /--read-data-subset=1\//)
-    for (const script of ['exit 126', 'echo no space left >&2; exit 1'])
+    for (const script of ['exit 126', 'exit 1', 'echo no space left >&2; exit 1'])
       await rejects(running(script).check(), resticFailed.is)
     match(lastArguments(), /check --quiet\n/)
     await rejects(running('exit 1', AbortSignal.abort()).check(), { name: 'AbortError' })
@@ -122,7 +122,7 @@ describe('copies / restic / restic', () => {
 
   it('restores sparse files only if this version of restic can', async () => {
     for (const help of ['--sparse', '']) {
-      await running(`echo ${help}`).restore(id, home)
+      await running(`echo ${help}; echo []`).restore(id, home)
       equal(lastArguments().includes('--sparse'), help !== '')
     }
   })
