@@ -4,6 +4,7 @@
 import type { Project } from '../../deploy/compose/types.ts'
 import type { Conversion, ProjectObject } from '../../deploy/convert/types.ts'
 import { isSameOrigin, isSamePath, settingChanges } from '../../deploy/history/sources.ts'
+import { importLeftovers } from '../../deploy/rollout/importing.ts'
 import { hostsOf, isVolume, isWorkload, keyOf, serviceOf } from '../../deploy/rollout/kinds.ts'
 import { originText, type ProjectOrigin, type ProjectSource } from '../../objects/pods/project-record.ts'
 import { confirmed } from '../confirming.ts'
@@ -58,7 +59,9 @@ function takeoverConcern({ project, flags, draft, conversion, live, last, source
 }
 
 function servicesConcern({ conversion: { namespace, workloads, inactive }, live }: Comparison): readonly Concern[] {
-  const running = new Set(live.filter(isWorkload).map(serviceOf))
+  const leftovers = importLeftovers(live)
+  const services = live.filter((object) => isWorkload(object) && !leftovers.includes(object))
+  const running = new Set(services.map(serviceOf))
   const named = new Set([...workloads.map(({ name }) => name), ...inactive])
   if (running.size === 0 || !running.isDisjointFrom(named)) return []
   const line = `The cluster has a project ${namespace} with other services, which would all be removed: ${[...running].join(', ')}.`
