@@ -12,6 +12,8 @@ import { WholeMachines } from './whole-machines.ts'
 
 const names = ['m1', 'm2']
 const ctr = 'ctr --address /run/shoal-containerd/containerd.sock'
+/** needrestart spares this name. It would restart another unit in the middle of apt. */
+const aptUnit = 'unattended-upgrades'
 
 /** Between two requests of a visitor. Pods come first on a node, so frequent visitors would leave apt no CPU. */
 const frequentMs = 4_000
@@ -28,10 +30,10 @@ done | grep -c '/usr/.*(deleted)' || true`
  */
 const aptFrom = (release: string, command: string): string => `
   echo 'deb [trusted=yes] file:/srv/${release} ./' > /etc/apt/sources.list
-  systemd-run --quiet --unit=apt-${release} -p CPUWeight=1000 -E DEBIAN_FRONTEND=noninteractive -E INITRD=No \\
+  systemd-run --quiet --unit=${aptUnit} -p CPUWeight=1000 -E DEBIAN_FRONTEND=noninteractive -E INITRD=No \\
     sh -c 'apt-get update && apt-get --yes -o Dpkg::Options::=--force-confold ${command}; echo $? > /run/${release}'
   until [ -s /run/${release} ]; do sleep 3; done
-  journalctl --unit=apt-${release} --output=cat | tee /dev/stderr
+  journalctl --unit=${aptUnit} --output=cat | tee /dev/stderr
   exit $(cat /run/${release})`
 
 describe('machines / a year of upkeep', function () {

@@ -7,7 +7,7 @@ import type { WholeMachines } from '../whole-machines.ts'
 /** Pods, Services and the tunnel have their addresses in these networks. */
 const ofCluster = 'net 10.0.0.0/8 or net fd00::/8'
 /** The nodes' own ports, for WireGuard and TLS, and the ICMP that says that one is closed. */
-const betweenNodes = 'ip and host 192.168.77.11 and host 192.168.77.12 and not (port 7447 or tcp port 6443 or icmp)'
+const betweenNodes = 'ip and host 192.168.77.11 and host 192.168.77.12 and not (port (7447 or 6443 or 443) or icmp)'
 /** No Service has this address. */
 const probeAddress = '10.255.255.1'
 
