@@ -1,4 +1,4 @@
-// Labels that a selector just misses: the usual reason why a Service has no endpoints. Pure.
+// Misspelt labels, such as those that a selector just misses: the usual reason why a Service has no endpoints. Pure.
 
 type Labels = { readonly [key: string]: string }
 
@@ -16,8 +16,20 @@ function distance(a: string, b: string): number {
   return row[b.length] ?? 0
 }
 
+/** Words that differ in more letters are different words. */
+const maxTypos = 2
+
+/** The known name that is nearest to a misspelt one. Undefined if none is near. */
+export function nearestName(written: string, known: Iterable<string>): string | undefined {
+  const near = [...known]
+    .filter((name) => Math.abs(name.length - written.length) <= maxTypos)
+    .map((name) => ({ name, typos: distance(written, name) }))
+    .filter(({ typos }) => typos <= maxTypos)
+  return near.toSorted((a, b) => a.typos - b.typos)[0]?.name
+}
+
 const isAlike = (a: string, b: string): boolean =>
-  a.includes(b) || b.includes(a) || distance(a.toLowerCase(), b.toLowerCase()) <= 2
+  a.includes(b) || b.includes(a) || distance(a.toLowerCase(), b.toLowerCase()) <= maxTypos
 
 /**
  * What is wrong with labels that nearly fit, in words: `has app=wbe, not app=web`. Undefined if they fit, or are far

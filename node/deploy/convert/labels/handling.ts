@@ -49,7 +49,8 @@ function clashOf(earlier: Step, later: Step): string | undefined {
     ([key, value]) => key.startsWith(nginxPrefix) && (later.annotations?.[key] ?? value) !== value,
   )
   const isTwice = differs || (hasUsers(earlier) && hasUsers(later))
-  return isTwice ? `${earlier.name} and ${later.name} are of one kind, and a route can have one. Remove one` : undefined
+  const remedy = 'Remove one, which also removes any protection that it gives'
+  return isTwice ? `${earlier.name} and ${later.name} are of one kind, and a route can have one. ${remedy}` : undefined
 }
 
 /** Why a route with these steps is closed, and what to do. */

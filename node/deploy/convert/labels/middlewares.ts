@@ -5,7 +5,7 @@ import { siteOptions } from '../../../ingress/model/ingress/site-options.ts'
 import { addresses, type Format, matching, nginxPrefix, oneOf, token } from '../../../ingress/model/ingress/values.ts'
 import { parseDuration } from '../../compose/values.ts'
 import { headersStep } from './headers.ts'
-import { Options } from './options.ts'
+import { Options, suggestion } from './options.ts'
 import type { Step, Texts } from './types.ts'
 
 /** The URL at which the Ingress reaches a server that Traefik reached at this one, if it knows. */
@@ -142,11 +142,15 @@ export function stepOf(name: string, definition: Texts, locate: Locate): Step {
   const [kind] = kinds
   if (kind === undefined) return { name }
   const read = kinds.size === 1 ? readers.get(kind) : undefined
-  if (read === undefined) return { name, fault: `is of a kind that is not supported (${[...kinds].join(' and ')})` }
+  if (read === undefined) {
+    const unknown = [...kinds].find((one) => !readers.has(one))
+    const hint = unknown === undefined ? '' : suggestion(unknown, readers.keys())
+    return { name, fault: `is of a kind that is not supported (${[...kinds].join(' and ')})${hint}` }
+  }
   if (Object.values(definition).some((value) => value.includes('{{')))
     return { name, fault: 'has a template, which is not filled in' }
   const options = new Options(new Options(definition).below(`${kind}.`))
   const step = read(options, locate)
-  const [fault] = [...options.unread().map((key) => `has the option ${key}, which is not supported`), ...options.faults]
+  const [fault] = [...options.unsupported(), ...options.faults]
   return fault === undefined ? { name, ...step } : { name, fault }
 }

@@ -1,6 +1,7 @@
 // The options of a router, a service or a middleware of Traefik while they are read. It keeps account, so that none is
 // dropped in silence. Names are compared in lower case, as Traefik does. Pure.
 import { count, flag, type Format, listOf } from '../../../ingress/model/ingress/values.ts'
+import { nearestName } from '../../../why/near-labels.ts'
 import type { Texts } from './types.ts'
 
 /** The labels below a prefix such as `traefik.http.routers.`, by the name that follows it, without both. */
@@ -12,6 +13,12 @@ export function sectionsOf(labels: Texts, prefix: string): ReadonlyMap<string, T
     sections.set(name, { ...sections.get(name), [rest.join('.')]: value })
   }
   return sections
+}
+
+/** Follows a message about an unknown name. Empty if no known name, in lower case, is near. */
+export function suggestion(written: string, known: Iterable<string>): string {
+  const nearest = nearestName(written.toLowerCase(), known)
+  return nearest === undefined ? '' : ` (did you mean ${nearest}?)`
 }
 
 /** See the head of this file. */
@@ -72,5 +79,10 @@ export class Options {
   /** The options that nobody has asked for, as they are written. */
   unread(): readonly string[] {
     return [...this.#all].filter(([key]) => !this.#read.has(key)).map(([, [written]]) => written)
+  }
+
+  /** A fault for each of those, with the nearest option that was asked for. */
+  unsupported(): readonly string[] {
+    return this.unread().map((key) => `has the option ${key}, which is not supported${suggestion(key, this.#read)}`)
   }
 }

@@ -46,7 +46,7 @@ function caddySite(service: Service, key: string, labels: Texts): readonly Route
   if (whole === undefined || portNumber.read(port) === undefined) options.faults.push(`reverse_proxy "${proxy}"`)
   const known = caddySteps(options)
   const [fault] = [...options.unread(), ...options.faults]
-  const remedy = 'Remove it if you can do without, or use x-shoal'
+  const remedy = 'Use x-shoal instead. If you only remove it, any protection that it gives is removed too'
   const closing = { name: key, fault: `Caddy's directive ${fault} is not supported. ${remedy}` }
   const annotations = nginxAnnotations({ 'backend-protocol': scheme === 'https' ? 'HTTPS' : undefined })
   return (labels[key]?.match(/[^\s,]+/g) ?? []).map((address) => {

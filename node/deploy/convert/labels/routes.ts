@@ -77,7 +77,8 @@ function closingStep(rivals: readonly Router[], host: string, requests: PathMatc
   const faulty = rivals.flatMap(({ steps }) => steps).find(({ fault }) => fault !== undefined)
   if (faulty !== undefined) return faulty
   const names = rivals.map(({ name }) => name).join(' and ')
-  return { name: names, fault: `the routers ${names} treat it differently, and there is one entry point. Remove one` }
+  const remedy = 'Remove one, which also removes any protection that it gives'
+  return { name: names, fault: `the routers ${names} treat it differently, and there is one entry point. ${remedy}` }
 }
 
 function outcomeOf(

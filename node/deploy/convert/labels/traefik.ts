@@ -115,10 +115,11 @@ function readRouter(
   const middlewares = stepsOf(options.list('middlewares'), converting)
   options.below('observability.')
   options.ignore('rulesyntax')
-  const faults = [...options.faults, ...options.unread().map((key) => `has the option ${key}, which is not supported`)]
+  const faults = [...options.faults, ...options.unsupported()]
+  const remedy = 'Correct that label. If you remove it, any protection that it gives is removed too'
   const steps: readonly Step[] = [
     ...middlewares,
-    ...faults.map((fault) => ({ name, fault: `the router ${name} ${fault}. Remove that label if you can do without` })),
+    ...faults.map((fault) => ({ name, fault: `the router ${name} ${fault}. ${remedy}` })),
     ...(typeof found === 'string' ? [{ name, fault: `the router ${name} leads nowhere: ${found}` }] : []),
     ...(isRedirectOnly ? [{ name: wanted, middlewares: { notFound: true } }] : []),
   ]
