@@ -53,7 +53,8 @@ function everybodyAt(nodes: readonly Node[]): Audience {
   const servers = nodes.filter(isPublicNode)
   if (servers.length > 0) return warning(`the Internet, through ${namesOf(servers)}. ${remedy}`)
   const lan = `the LAN of ${namesOf(nodes)}`
-  if (!nodes.flatMap(interfaceAddresses).some(isGlobalIpv6)) return note(lan)
+  if (!nodes.flatMap(interfaceAddresses).some(isGlobalIpv6))
+    return note(`${lan}, and to any other client that can reach it`)
   return warning(`${lan}, and to the Internet over IPv6 unless your router blocks that. ${remedy}`)
 }
 

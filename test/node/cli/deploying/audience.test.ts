@@ -34,8 +34,9 @@ describe('cli / deploying / audience', () => {
   })
 
   it('names everybody else without a warning', () => {
-    equal(said(admitting(), [box]), 'web: port 8080 is open to the LAN of box.')
-    equal(said(undefined, [server, box]), 'web: port 8080 is open to the LAN of box.')
+    const unlimited = 'web: port 8080 is open to the LAN of box, and to any other client that can reach it.'
+    equal(said(admitting(), [box]), unlimited)
+    equal(said(undefined, [server, box]), unlimited)
     equal(said(undefined, [server], '127.0.0.1'), 'web: port 8080 is open to its own node only.')
     equal(said(admitting('192.0.2.0/24'), [server]), 'web: port 8080 is open to 192.0.2.0/24 only.')
     match(said(site, [server, dualStack]), /^web: .* the LAN of box \(192.168.1.0\/24, 2001:db8:1::\/64\) only.$/)
