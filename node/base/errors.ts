@@ -9,6 +9,8 @@ export interface ErrorSpec<Details> {
   readonly message: (details: Details) => string
   /** What the reader can do about it: one sentence. */
   readonly remedy: string
+  /** Replaces `remedy` for particulars that it does not fit. */
+  readonly remedyFor?: (details: Details) => string | undefined
   /** Exit status of a command that ends with it; 1 unless said otherwise. */
   readonly exitStatus?: number
 }
@@ -25,7 +27,7 @@ export class ShoalError<Details = unknown> extends Error {
     super(spec.message(details), cause === undefined ? undefined : { cause })
     this.code = spec.code
     this.details = details
-    this.remedy = spec.remedy
+    this.remedy = spec.remedyFor?.(details) ?? spec.remedy
     this.exitStatus = spec.exitStatus ?? 1
   }
 }

@@ -133,4 +133,8 @@ export const successorBlocked = defineError<{ readonly service: string; readonly
     `nothing was stopped, because the new container of ${service} could not start: ${inProjectTerms(reason)}`,
   remedy:
     'Fix the cause and try again: free disk space or memory, uncordon the node, raise the quota, or correct the image. To skip this check, run `shoal stop SERVICE` first.',
+  remedyFor: ({ reason }) =>
+    /has no device (at|named) /.test(reason)
+      ? 'Correct the path in `devices`, or attach the device to the node, and try again.'
+      : undefined,
 })
