@@ -4,7 +4,7 @@ import { onNodes, type ReportedFinding, warning } from '../base/findings/finding
 import { portableFormat, repositoriesOf } from '../copies/api.ts'
 import type { Node, PersistentVolume } from '../objects/generated/core-v1.ts'
 import { surveyLxc } from '../programs/lxc.ts'
-import { programFindings, someNames } from '../programs/model/findings.ts'
+import { explainedByRestart, programFindings, someNames } from '../programs/model/findings.ts'
 import { lxcFindings, lxcLacksOf } from '../programs/model/lxc.ts'
 import { restartFindings } from '../programs/model/restarts.ts'
 import { hasOldRestic, versionsOf } from '../programs/model/versions.ts'
@@ -36,7 +36,7 @@ export function withPrograms(
     return versions === undefined ? [] : [{ machine: nameOf(node), versions }]
   })
   const findings = [
-    ...report.findings,
+    ...report.findings.map((found) => ('code' in found ? explainedByRestart(found, nodes) : found)),
     ...lxcFindings(nodes.map((node) => ({ machine: nameOf(node), lacks: lxcLacksOf(node) }))),
     ...programFindings(programs),
     ...restartFindings(nodes),

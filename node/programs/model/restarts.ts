@@ -132,6 +132,10 @@ export function planRestart(own: Own, cluster: ClusterView): Step {
   return { stage: isHeard && claiming.length + ahead.length < atOnce ? 'restarting' : 'waiting', reason: '' }
 }
 
+/** The remedy for a program that does not work since its restart. */
+export const installAnother =
+  'Install a version that works there. Shoal then restarts it, and the other nodes continue.'
+
 /** What `shoal doctor` says of restarts that have failed or are held back. */
 export const restartFindings = (nodes: readonly Node[]): readonly ReportedFinding[] =>
   nodes.flatMap((node) => {
@@ -142,11 +146,7 @@ export const restartFindings = (nodes: readonly Node[]): readonly ReportedFindin
     const subject = `${name}: ${program} ${version}`.trimEnd()
     const found =
       stage === 'failed'
-        ? broken(
-            'program-restart-failed',
-            `${subject} does not work since its restart`,
-            'Install a version that works there. Shoal then restarts it, and the other nodes continue.',
-          )
+        ? broken('program-restart-failed', `${subject} does not work since its restart`, installAnother)
         : warning(
             'program-restart-held',
             `${subject} or one of its libraries was replaced on disk, and its restart is held back`,

@@ -4,12 +4,15 @@ import { existsSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
+import { onNodes } from '../../../node/base/findings/finding.ts'
 import { withPrograms } from '../../../node/control/program-findings.ts'
 import type { Node, PersistentVolume } from '../../../node/objects/generated/core-v1.ts'
+import { unhealthFinding } from '../../../node/objects/nodes/health.ts'
 import { outputOf } from '../../../node/platform/piped-programs.ts'
 import { keepShells, runCommand } from '../../../node/platform/processes.ts'
 import { packages } from '../../../node/programs/model/catalog.ts'
 import { versionPhrases } from '../../../node/programs/model/findings.ts'
+import { restartAnnotation } from '../../../node/programs/model/restarts.ts'
 import { isOlder, versionIn, type Versions, versionsOf, versionsText } from '../../../node/programs/model/versions.ts'
 import { surveyPrograms } from '../../../node/programs/survey.ts'
 import { copiedVolume, makeAssignment, makeRepository, makeSnapshot } from '../../support/copies/fixtures.ts'
@@ -89,6 +92,25 @@ describe('programs', () => {
       { machine: 'b', versions: { tar: '1.34' } },
     ]
     deepEqual(versionPhrases(machines), ['restic 0.11.0 (a) / missing (b)', 'tar 1.34'])
+  })
+
+  it('blames the installed file of a program that fails, whose process may still be running', () => {
+    const said = findings([nodeWith('a', { containerd: 'failing' })]).join()
+    match(said, /^a: the installed file of containerd cannot be run.*apt install --reinstall containerd$/)
+  })
+
+  it('does not advise restarting a runtime that has not worked since it was replaced', () => {
+    function said(stage: string, cause: 'runtime' | 'slowDisk' = 'runtime', name = 'a'): string {
+      const restart = JSON.stringify({ program: 'containerd', version: '2.1.9', stage, sinceMs: 1, reason: '' })
+      const node: Node = { metadata: { name, annotations: { [restartAnnotation]: restart } } }
+      const unhealthy = onNodes(['a'], unhealthFinding('a', { cause, isExcluded: false }))
+      return withPrograms({ findings: [unhealthy], views: [] }, [node], []).findings[0]?.text ?? ''
+    }
+    for (const stage of ['restarting', 'failed'])
+      match(said(stage), /was replaced on disk, and it has not worked since\. Install a version that works/)
+    match(said('waiting'), /does not respond\. Restart containerd/)
+    match(said('restarting', 'runtime', 'b'), /does not respond\. Restart containerd/)
+    match(said('restarting', 'slowDisk'), /hangs\. Check the disk/)
   })
 
   it('says beforehand which machine cannot read which copies', () => {
