@@ -53,6 +53,10 @@ export class NftDriver {
   #isGone = false
   /** Settles when the latest load of whole tables has ended. */
   #loaded: Promise<unknown> = Promise.resolve()
+  /** Settles when the latest check has ended. */
+  #checked: Promise<unknown> = Promise.resolve()
+  /** The check that has not begun yet. All who ask meanwhile share it, or they would pile up behind a slow load. */
+  #nextCheck: Promise<boolean> | undefined
   /** At any check. Not every kernel takes that table. */
   #hadBridgeTable = false
   readonly #chains: Record<Family, Set<string>> = { IPv4: new Set(), IPv6: new Set() }
@@ -154,8 +158,17 @@ export class NftDriver {
    * Whether the tables are still there; Pods' packets are let through again on the way. `flush ruleset` takes the tables away, and
    * Debian's nftables.service begins with it: then the next `apply` loads everything. It may be asked while rules are applied.
    */
-  async isIntact(): Promise<boolean> {
+  isIntact(): Promise<boolean> {
+    if (this.#nextCheck !== undefined) return this.#nextCheck
+    this.#nextCheck = this.#checkAfter(this.#checked)
+    this.#checked = Promise.allSettled([this.#nextCheck])
+    return this.#nextCheck
+  }
+
+  async #checkAfter(previous: Promise<unknown>): Promise<boolean> {
+    await previous
     await this.#loaded
+    this.#nextCheck = undefined
     if (this.#inForce === undefined) return true
     const { status, stdout } = await listChains()
     const tables = new Set(stdout.split('\n'))

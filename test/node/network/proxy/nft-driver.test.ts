@@ -84,6 +84,14 @@ describe('network / proxy / nft driver', () => {
     })
   })
 
+  it('answers all who ask at once with one check', () => {
+    deepEqual(inNamespace(`
+      await apply('10.244.1.2')
+      nft('flush', 'ruleset')
+      answers.push(...new Set(await Promise.all(Array.from({ length: 20 }, () => driver.isIntact()))))
+    `), { answers: [false], warnings: ['somebody removed or changed the rules; loading all of them'] })
+  })
+
   it('lets packets of Pods through where another program drops what is forwarded, once', () => {
     const told = 'another program drops forwarded packets; those of Pods are let through'
     deepEqual(inNamespace(`
