@@ -9,6 +9,7 @@ import { pipeline } from 'node:stream/promises'
 import { delay } from '../../base/clock.ts'
 import type { Clock } from '../../base/clock.ts'
 import { messageOf } from '../../base/errors.ts'
+import type { Logger } from '../../base/logger.ts'
 import { noMetrics } from '../../base/metrics.ts'
 import type { Counter, Metrics } from '../../base/metrics.ts'
 import { isDigest } from '../../objects/images/reference.ts'
@@ -34,6 +35,7 @@ import { keepOneImage } from './one-image.ts'
 export interface ArchivesDeps {
   readonly runtime: Pick<Runtime, 'imageStatus' | 'listImages' | 'syncImages'>
   readonly clock: Clock
+  readonly logger?: Logger
   readonly metrics?: Metrics
   /** Room on the disk of a folder; what the disk says unless a test knows better. */
   readonly freeBytes?: (folder: string) => Promise<number>
@@ -214,7 +216,7 @@ export class Archives {
     if (digest === undefined) return undefined
     // Without the list the image is pulled, which the runtime can do while ctr is missing or being upgraded.
     const listed = await this.#list().catch((error: unknown) => {
-      this.#deps.logger.warn('an image could not be looked for under its tags', { image: name, error })
+      this.#deps.logger?.warn('an image could not be looked for under its tags', { image: name, error })
       return []
     })
     return listed.find(
