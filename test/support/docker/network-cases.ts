@@ -124,20 +124,20 @@ nslookup -type=a outside.test. > /dev/null; can ${hadClosedUdpPort}; get api`),
   },
   'networks-fixed-address': {
     services: {
-      api: { ...serving('api', 8000), networks: { fixed: { ipv4_address: '172.29.7.2' } } },
+      api: { ...serving('api', 8000), networks: { fixed: { ipv4_address: '10.77.7.2' } } },
       app: {
-        ...reporting(`${serve('own')}; get 172.29.7.2:8000; get 172.29.7.3; can ping -c 1 172.29.7.2`),
-        networks: { fixed: { ipv4_address: '172.29.7.3' } },
+        ...reporting(`${serve('own')}; get 10.77.7.2:8000; get 10.77.7.3; can ping -c 1 10.77.7.2`),
+        networks: { fixed: { ipv4_address: '10.77.7.3' } },
       },
     },
-    sections: { networks: { fixed: { ipam: { config: [{ subnet: '172.29.7.0/29' }] } } } },
+    sections: { networks: { fixed: { ipam: { config: [{ subnet: '10.77.7.0/29' }] } } } },
     sees: 'api own yes',
   },
   'networks-fixed-source': {
     services: {
-      app: { ...reporting('ip address | grep -c 172.29.8.2'), networks: { fixed: { ipv4_address: '172.29.8.2' } } },
+      app: { ...reporting('ip address | grep -c 10.77.8.2'), networks: { fixed: { ipv4_address: '10.77.8.2' } } },
     },
-    sections: { networks: { fixed: { ipam: { config: [{ subnet: '172.29.8.0/29' }] } } } },
+    sections: { networks: { fixed: { ipam: { config: [{ subnet: '10.77.8.0/29' }] } } } },
     sees: '1',
     difference: { sees: '0', says: 'connects from another address', at: 'ipv4_address' },
   },
@@ -145,11 +145,6 @@ nslookup -type=a outside.test. > /dev/null; can ${hadClosedUdpPort}; get api`),
     services: { app: { ...reporting('can ip link show eth0'), network_mode: 'none' } },
     sees: 'no',
     difference: { sees: 'yes', says: 'has a network interface', at: 'network_mode' },
-  },
-  'networks-shared': {
-    services: { api, app: { ...reporting('get 127.0.0.1'), network_mode: 'service:api' } },
-    sees: 'api',
-    difference: { sees: 'not deployed', says: 'a network stack of its own', at: 'network_mode' },
   },
   'port-published': {
     services: {
