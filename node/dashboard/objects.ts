@@ -46,6 +46,7 @@ export interface ContainerStatus {
 }
 
 interface PodTemplate {
+  readonly metadata?: { readonly annotations?: Readonly<Record<string, string>> }
   readonly spec?: { readonly containers?: readonly { readonly name: string; readonly image: string }[] }
 }
 
