@@ -120,6 +120,8 @@ start() {
     [ ! -e bundle ] || second=(-drive "file=bundle,format=raw,if=virtio,readonly=on")
     # On a busy host the kernel would give up the TSC for a clock that is far slower to read.
     local quick='mitigations=off tsc=reliable init_on_alloc=0'
+    # The emulator translates a program again for each address at which it is loaded: three times the time of a script.
+    quick+=' norandmaps'
     # The cloud kernel has NVMe built in, so it needs no initrd.
     "${clock[@]}" ip netns exec "$space" "$emulator" -nodefaults -daemonize -pidfile "$m.pid" \
       -display none -serial "file:$m.console" \
