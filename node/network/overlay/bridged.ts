@@ -12,7 +12,8 @@ export interface BridgedPods {
   readonly podCidr: string
 }
 
-const table = 'bridge shoal'
+/** As nft names it. */
+export const bridgeTable = 'bridge shoal'
 
 /** The bridge's rules, as a transaction that replaces those before. */
 export function bridgedRules(pods: readonly BridgedPods[], mac: string): string {
@@ -20,7 +21,14 @@ export function bridgedRules(pods: readonly BridgedPods[], mac: string): string 
     const ip = family === 'IPv4' ? 'ip' : 'ip6'
     return `    ${ip} saddr ${podCidr} ${ip} daddr ${podCidr} meta l4proto { tcp, udp, sctp } meta pkttype other ether daddr set ${mac} meta pkttype set host`
   })
-  return `add table ${table}\ndelete table ${table}\ntable ${table} {\n  chain route {\n    type filter hook prerouting priority -300; policy accept;\n${rules.join('\n')}\n  }\n}`
+  return `add table ${bridgeTable}
+delete table ${bridgeTable}
+table ${bridgeTable} {
+  chain route {
+    type filter hook prerouting priority -300; policy accept;
+${rules.join('\n')}
+  }
+}`
 }
 
 /**

@@ -8,6 +8,7 @@ import { Dialogue } from '../../platform/dialogue.ts'
 import { changesPerSession, commandTimeoutMs, lineTransactionMaxChars } from '../limits.ts'
 import { Firewall, listChains, type Obstacle } from '../firewall/firewall.ts'
 import type { OpeningContext } from '../firewall/plan.ts'
+import { FlushGuard } from '../flush-guard/guard.ts'
 import { nftRefused, nftWork, transact } from '../nft.ts'
 import { routeBridged } from '../overlay/bridged.ts'
 import { bridgeName } from '../overlay/cni.ts'
@@ -45,6 +46,7 @@ export class NftDriver {
   readonly #contexts: readonly RulesContext[]
   readonly #logger: Logger
   readonly #firewall: Firewall
+  readonly #flushGuard: FlushGuard
   readonly #wholeLoad: WholeLoad
   /** As counted before the latest load of whole tables. */
   #foreignEdits = 0
@@ -73,6 +75,7 @@ export class NftDriver {
     this.#contexts = contexts
     this.#logger = logger
     this.#firewall = new Firewall(contexts, logger)
+    this.#flushGuard = new FlushGuard(contexts, logger)
   }
 
   /** What other programs drop of what Pods need, as far as it could not be opened. */
@@ -135,6 +138,7 @@ export class NftDriver {
       this.#chains[context.family].clear()
       this.#remember(context.family, all)
     }
+    await this.#flushGuard.hold()
     await this.#listen()
   }
 
@@ -207,7 +211,7 @@ export class NftDriver {
 
   /** It remembers every line for a person who might want it again: another one begins without them. */
   #renew(): void {
-    this.close()
+    this.#session?.close()
     this.#session = undefined
   }
 
@@ -226,5 +230,6 @@ export class NftDriver {
   /** Lets go of nft; the rules stay in force. */
   close(): void {
     this.#session?.close()
+    this.#flushGuard.release()
   }
 }

@@ -10,6 +10,7 @@ import { dnsServerPort } from '../../objects/services/fixed-addresses.ts'
 import { type Family, familyOf } from '../../objects/services/ip-families.ts'
 import { clientsDevice, marks } from '../clients/rules.ts'
 import { standInRules } from '../clients/stand-in.ts'
+import { markingChains } from '../flush-guard/rules.ts'
 import { affinityClients, affinitySeenSeconds, elementsPerCommand, exactSlots, mostSlots } from '../limits.ts'
 import { loopbackRules, noLoopbackRules } from './loopback-rules.ts'
 import { type Backend, everyPort, type Frontend, type Protocol, type Rule } from './model.ts'
@@ -310,7 +311,7 @@ ${protocols.map((protocol) => `  set node_admitted_${protocol} { type inet_servi
   set loopback_programs { type inet_proto . inet_service; }
   set fenced { type ${type}; }
   set selves { type ${type} . ${type}; }
-  chain fence {
+${markingChains()}  chain fence {
     type filter hook prerouting priority mangle
     ${ip} saddr @fenced drop
     iifname != "lo" ${ip} saddr ${loopback} drop

@@ -67,7 +67,7 @@ describe('network / proxy / nft driver', () => {
       await waiting.apply([])
       waiting.close()
       answers.push(nft('list', 'tables'))
-    `), { answers: ['', 'table ip shoal\n'], warnings: [] })
+    `), { answers: ['', 'table ip shoal\ntable ip shoal_flush_guard \n'], warnings: [] })
   })
 
   it('sees that somebody emptied the ruleset, and loads everything again', () => {

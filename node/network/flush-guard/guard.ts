@@ -1,0 +1,60 @@
+// Holds the tables of rules.ts in the kernel. `flush ruleset` skips them, because they belong to a socket of this
+// process. They end with it, so they never stop Pods' packets while no daemon is there to load the proxy's tables again.
+import { messageOf } from '../../base/errors.ts'
+import type { Logger } from '../../base/logger.ts'
+import { NetlinkSocket } from '../../platform/kernel/netlink-socket.ts'
+import { listTable } from '../nft.ts'
+import { type BridgedPods, bridgeTable } from '../overlay/bridged.ts'
+import { creation, type OwnedTable } from './messages.ts'
+import { bridgeGuard, routerGuard } from './rules.ts'
+
+const netfilterProtocol = 12
+
+/** Turns a flush of the ruleset into a short delay for Pods' connections. It needs Linux 5.13. */
+export class FlushGuard {
+  readonly #pods: readonly BridgedPods[]
+  readonly #logger: Logger
+  readonly #tried = new Set<OwnedTable['family']>()
+  #socket: NetlinkSocket | undefined
+  /** Settles when the socket is no longer in use. */
+  #idle: Promise<void> = Promise.resolve()
+
+  constructor(pods: readonly BridgedPods[], logger: Logger) {
+    this.#pods = pods
+    this.#logger = logger
+  }
+
+  /** Creates the tables that it does not hold yet. Call it when the proxy's tables have been loaded. */
+  hold(): Promise<void> {
+    this.#idle = this.#idle.then(() => this.#createMissing()).catch((error) => this.#refused(messageOf(error)))
+    return this.#idle
+  }
+
+  /** Has the kernel delete the tables. */
+  release(): void {
+    this.#idle = this.#idle.then(() => {
+      this.#socket?.close()
+      this.#socket = undefined
+      this.#tried.clear()
+    })
+  }
+
+  async #createMissing(): Promise<void> {
+    for (const { family } of this.#pods) await this.#create(routerGuard(family))
+    // Where the bridge has no table, it rightly carries the packets between Pods itself.
+    const needsBridgeGuard = !this.#tried.has('bridge') && (await listTable(bridgeTable)) !== ''
+    if (needsBridgeGuard) await this.#create(bridgeGuard(this.#pods))
+  }
+
+  async #create(table: OwnedTable): Promise<void> {
+    if (this.#tried.has(table.family)) return
+    this.#tried.add(table.family)
+    this.#socket ??= new NetlinkSocket(netfilterProtocol)
+    const refusal = await this.#socket.send(creation(table))
+    if (refusal !== undefined) this.#refused(`table ${table.family}: ${refusal}`)
+  }
+
+  #refused(reason: string): void {
+    this.#logger.info('connections of Pods may fail when another program flushes the ruleset', { reason })
+  }
+}
