@@ -32,7 +32,9 @@ const words: { readonly [cause in HealthCause]: { readonly fault: string; readon
   },
   runtime: {
     fault: 'its container runtime does not respond',
-    remedy: 'Restart containerd on that node: `systemctl restart shoal-containerd`. Containers keep running.',
+    remedy:
+      '`shoal doctor` tells whether an update has broken containerd. If not, run ' +
+      '`systemctl restart shoal-containerd` on that node. Containers keep running.',
   },
   descriptors: {
     fault: 'its daemon has run out of file descriptors',
