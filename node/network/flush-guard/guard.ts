@@ -1,5 +1,5 @@
 // Holds the tables of rules.ts in the kernel. `flush ruleset` skips them, because they belong to a socket of this
-// process. They end with it, so they never stop Pods' packets while no daemon is there to load the proxy's tables again.
+// process. They end with it, so they never stop Pods' packets while no daemon is there to restore the proxy's.
 import { messageOf } from '../../base/errors.ts'
 import type { Logger } from '../../base/logger.ts'
 import { NetlinkSocket } from '../../platform/kernel/netlink-socket.ts'

@@ -11,8 +11,10 @@ sh(\`echo 1 | tee /proc/sys/net/ipv4/ip_forward /proc/sys/net/ipv6/conf/all/forw
   ip addr add fd00:1::1/64 dev shoal0 nodad; ip route add unreachable 10.96.0.0/16; ip route add unreachable fd00:2::/64
   # Docker sets these, and the bridge's own table would not be needed.
   for each in /proc/sys/net/bridge/bridge-nf-call-ip*; do [ ! -e $each ] || echo 0 > $each; done\`)
-for (const n of [2, 3]) sh(\`ip netns add pod\${n}; ip link add pod\${n} master shoal0 up type veth peer name eth0 netns pod\${n}
-  ip netns exec pod\${n} sh -ec 'ip link set eth0 up; ip addr add 10.244.1.\${n}/24 dev eth0; ip route add default via 10.244.1.1
+for (const n of [2, 3]) sh(\`ip netns add pod\${n}
+  ip link add pod\${n} master shoal0 up type veth peer name eth0 netns pod\${n}
+  ip netns exec pod\${n} sh -ec 'ip link set eth0 up
+    ip addr add 10.244.1.\${n}/24 dev eth0; ip route add default via 10.244.1.1
     ip addr add fd00:1::\${n}/64 dev eth0 nodad; ip route add default via fd00:1::1'\`)
 const inPod = (n, ...words) => spawn('ip', ['netns', 'exec', 'pod' + n, ...words])
 inPod(3, 'socat', 'TCP6-LISTEN:8080,fork', 'PIPE')
