@@ -3,6 +3,7 @@
 import { match, equal, deepEqual, ok } from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { newestRelease } from '../../node/base/releases.ts'
 import type { Deployment, ReplicaSet } from '../../node/objects/generated/apps-v1.ts'
 import type { Node, Pod, Service } from '../../node/objects/generated/core-v1.ts'
 import { isIpv6On } from '../../node/platform/ipv6.ts'
@@ -315,7 +316,7 @@ describe('e2e / web example', function () {
     equal(await kubectl('auth', 'can-i', 'create', 'pods'), 'yes\n')
     equal((await cluster.kubectl.run(['auth', 'can-i', 'list', 'secrets', '--as=somebody'])).stdout, 'no\n')
     match(await kubectl('api-resources'), /deployments +deploy +apps\/v1 +true +Deployment/)
-    match(await kubectl('version'), /Server Version: v1\.36\./)
+    match(await kubectl('version'), new RegExp(`Server Version: v${newestRelease}\\.`))
     match(await kubectl('cluster-info'), /control plane/)
   })
 

@@ -1,7 +1,7 @@
 // Makes node/objects/generated/change-table.ts: the fields and resources that are not the same in all releases that a cluster can speak,
 // and the fields whose feature is off.
 import { newestRelease, rows } from './facts.ts'
-import type { FieldRow, Generated } from './facts.ts'
+import type { FieldRow, Generated, Row } from './facts.ts'
 
 /** The gates of fields for which the sources name none, or one that does not exist. */
 const unmarked: { readonly [field: string]: string } = {
@@ -10,14 +10,14 @@ const unmarked: { readonly [field: string]: string } = {
   'io.k8s.api.core.v1.VolumeProjection.podCertificate': 'PodCertificateRequest',
 }
 
-const off = new Set(
-  rows('gates')
-    .filter(({ on }) => on === '0')
-    .map(({ gate }) => gate),
-)
+/** The names of the gates that are off. */
+export const offGates = (gates: readonly Row<'gates'>[]): ReadonlySet<string> =>
+  new Set(gates.filter(({ on }) => on === '0').map(({ gate }) => gate))
+
+const offInFacts = offGates(rows('gates'))
 
 /** The gate that keeps a field from being stored; empty if there is none. */
-export function offGateOf(row: FieldRow): string {
+export function offGateOf(row: FieldRow, off = offInFacts): string {
   const gates = unmarked[`${row.definition}.${row.field}`] ?? row.gates
   return gates.split(',').find((gate) => off.has(gate)) ?? ''
 }

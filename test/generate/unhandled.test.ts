@@ -8,6 +8,7 @@ import { entriesOf } from '../../node/apiserver/documents/discovery.ts'
 import type { Kinds } from '../../node/apiserver/rest.ts'
 import { newestRelease, releaseNamed, versionOf } from '../../node/base/releases.ts'
 import { resources } from '../../node/resources/registry.ts'
+import { required } from '../../protocol/base/assert.ts'
 import { offGateOf } from './changes.ts'
 import { rows } from './facts.ts'
 import type { FieldRow } from './facts.ts'
@@ -87,6 +88,28 @@ describe('generate / what is new and not handled', () => {
       verdicts.filter((cells) => !isSound(cells)),
       [],
     )
+  })
+
+  it('the server that was asked knew every kind; if not, take the release in again with a newer one', () => {
+    const stored = new Set(rows('kinds').map(({ group, version, kind }) => `${group}/${version}/${kind}`))
+    const notStored = ['/v1/APIGroup', '/v1/APIResource', '/v1/ComponentStatus']
+    const listed = rows('definitions').flatMap(({ kinds }) => /^(.+\/\w+)List$/.exec(kinds)?.[1] ?? [])
+    deepEqual(
+      listed.filter((kind) => !stored.has(kind) && !notStored.includes(kind)),
+      [],
+    )
+  })
+
+  it('the pages name the newest release, and claim conformance only for the one whose tests were run', () => {
+    const [readme, page] = [textOf('README.md'), textOf('docs/kubernetes.md')]
+    const served = [/the\sKubernetes\sAPI\s\((1\.\d+)/.exec(readme), /serves\sthe\sKubernetes\s(1\.\d+)/.exec(page)]
+    deepEqual(
+      served.map((found) => found?.[1]),
+      [newestRelease, newestRelease],
+    )
+    const tested = required(/`e2e\.test`\s(1\.\d+)/.exec(page)?.[1], 'the version of e2e.test in docs/kubernetes.md')
+    const claimed = [readme, page].map((text) => /conformance\stests\S*\sof\sKubernetes\s(1\.\d+)/.exec(text)?.[1])
+    deepEqual(claimed, [tested, tested])
   })
 
   it('every resource and subresource is served', () => {

@@ -6,6 +6,7 @@ import { execFileSync } from 'node:child_process'
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { newestRelease } from '../../../node/base/releases.ts'
 import { linkProgram } from '../../../node/cli/installing/linking.ts'
 import type { Node, Pod } from '../../../node/objects/generated/core-v1.ts'
 import type { ObjectMeta } from '../../../node/objects/generated/meta-v1.ts'
@@ -117,14 +118,15 @@ describe('kubernetes / upgrade from the released build', function () {
     }
   })
 
-  it('speaks 1.36 after the last one, with its kinds and roles, and still changes no workload', async () => {
+  it('speaks the newest release after the last one, with its kinds and roles, and changes no workload', async () => {
+    const minor = newestRelease.split('.')[1]
     for (const name of cluster.names)
-      await eventually(`1.36 at ${name}`, async () => (await minorAt(name)) === '36', levelSettleMs + 30_000)
+      await eventually(`1.${minor} at ${name}`, async () => (await minorAt(name)) === minor, levelSettleMs + 30_000)
     await eventually(
-      '1.36 in all Nodes',
+      `${newestRelease} in all Nodes`,
       async () => {
         const { items } = await cluster.get<{ items: readonly Node[] }>('nodes')
-        return items.every(({ status }) => status?.nodeInfo?.kubeletVersion.startsWith('v1.36.'))
+        return items.every(({ status }) => status?.nodeInfo?.kubeletVersion.startsWith(`v${newestRelease}.`))
       },
       60_000,
     )

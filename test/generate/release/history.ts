@@ -1,6 +1,7 @@
 // Joins the tables of a new release with those that we have. Nothing that an earlier release served goes away, and what
 // is new says since which release it exists: while a cluster speaks an older one, that is held back.
 import type { DefinitionRow, FieldRow, Row } from '../facts.ts'
+import { minorOf } from './gates.ts'
 
 const byKey =
   <Item>(keyOf: (item: Item) => string) =>
@@ -20,6 +21,14 @@ export function joined<Item>(
   return [...fresh.map((item) => join(item, before.get(keyOf(item)))), ...old.filter((item) => !keys.has(keyOf(item)))]
 }
 
+/** The releases, oldest first, with this version of the one that is taken in. */
+export function joinedReleases(old: readonly Row<'releases'>[], taken: Row<'releases'>): readonly Row<'releases'>[] {
+  const newest = old.at(-1)?.release ?? ''
+  if (minorOf(taken.release) < minorOf(newest))
+    throw new Error(`The facts are of Kubernetes ${newest} already; name that release or a later one.`)
+  return [...old.filter(({ release }) => release !== taken.release), taken]
+}
+
 /** Definitions of both releases, by name. */
 export function joinedDefinitions(
   old: readonly DefinitionRow[],
@@ -31,12 +40,13 @@ export function joinedDefinitions(
 
 /**
  * Fields of both releases, by definition and name. Those of a new definition need no mark: the field or kind that leads
- * to it has one.
+ * to it has one. A field that `isTurnedOn` by this release counts as new, because older peers drop it.
  */
 export function joinedFields(
   old: readonly FieldRow[],
   fresh: readonly FieldRow[],
   release: string,
+  isTurnedOn: (row: FieldRow, before: FieldRow) => boolean,
 ): readonly FieldRow[] {
   const known = new Set(old.map((row) => row.definition))
   const keyOf = (row: FieldRow): string => `${row.definition} ${row.field}`
@@ -46,7 +56,7 @@ export function joinedFields(
     const added = before.enum === '' ? [] : list(row.enum).filter((value) => !list(before.enum).includes(value))
     return {
       ...row,
-      since: before.since,
+      since: isTurnedOn(row, before) ? release : before.since,
       new_values: [...list(before.new_values), ...added.map((value) => `${value}@${release}`)].join(),
       zero_before: before.zero_before || (before.zero === row.zero ? '' : before.zero),
       required_before: before.required_before || (before.required === row.required ? '' : before.required),

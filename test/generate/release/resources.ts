@@ -37,13 +37,15 @@ export interface Asked {
   readonly selectors: readonly Row<'selectors'>[]
 }
 
+/** The endings of a version's name, newest first. */
+const stages = ['', 'beta2', 'beta1', 'alpha3', 'alpha2', 'alpha1']
 const asTable = 'application/json;as=Table;v=v1;g=meta.k8s.io'
 /** The most parts that the name of a field selector has: `spec.pool.name`. */
 const selectorDepth = 3
 /** Selectors that are named after no field. */
 const otherSelectors = ['source', 'status.successful']
 
-/** The resources of a finished version; of the kinds that the server does not have in it yet, those of its beta. */
+/** The resources of a finished version; of the kinds that the server does not have in it yet, their newest stage. */
 async function resourcesOf(
   server: Server,
   group: string,
@@ -51,7 +53,7 @@ async function resourcesOf(
   kinds: ReadonlySet<string>,
 ): Promise<readonly Found[]> {
   const found: Found[] = []
-  for (const asked of [version, `${version}beta2`, `${version}beta1`]) {
+  for (const asked of stages.map((stage) => version + stage)) {
     const root = group === '' ? `/api/${asked}` : `/apis/${group}/${asked}`
     const listed = (await server.get<{ readonly resources: readonly Resource[] }>(root))?.resources ?? []
     const isWanted = ({ name, kind }: Resource): boolean =>

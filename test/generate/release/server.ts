@@ -1,6 +1,6 @@
 // Starts a real API server with the feature gates of a release, and asks it what the sources do not publish as data:
 // the names of resources, their columns and field selectors. The server may be older than the release; a kind that it
-// has only as beta answers for the finished one.
+// has only as alpha or beta answers for the finished one.
 import { execFileSync } from 'node:child_process'
 import { Agent, request } from 'undici'
 import { kubeconfigAccess } from '../../bench/kubeconfig-access.ts'
@@ -30,7 +30,7 @@ export async function startServer(gates: readonly Row<'gates'>[]): Promise<Serve
   const plane = await startControlPlane({
     replicas: 1,
     controllers: false,
-    flags: [gateFlag(gates), '--runtime-config=api/beta=true'],
+    flags: [gateFlag(gates), '--runtime-config=api/all=true'],
   })
   const { ca, certificate, key } = kubeconfigAccess(plane.kubeconfig)
   const dispatcher = new Agent({ connect: { ca, cert: certificate, key } })

@@ -1,5 +1,5 @@
 // Finds in a source tree of Kubernetes what the tables are made of: API types, binary messages and feature gates. Only
-// finished versions of the API are read, since no others are served.
+// finished versions of the API give kinds, since no others are served. But their fields may have types of the others.
 import { globSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import type { DefinitionRow, FieldRow, Row } from '../facts.ts'
@@ -11,7 +11,7 @@ import { Schemas } from './schemas.ts'
 
 const staging = 'staging/src'
 const apiPackages = [
-  'k8s.io/api/*/v[0-9]',
+  'k8s.io/api/*/v[0-9]*',
   'k8s.io/apiextensions-apiserver/pkg/apis/*/v[0-9]',
   'k8s.io/kube-aggregator/pkg/apis/*/v[0-9]',
 ]
@@ -50,6 +50,7 @@ function kindsOf(schemas: Schemas, constants: GoDeclarations['constants']): Read
   const kinds = new Map<GoType, string>()
   for (const type of schemas.all()) {
     const [, version = '', kind = ''] = /(\w+)\.(\w+)$/.exec(type.name) ?? []
+    if (!/^v\d+$/.test(version)) continue
     const isShared = packageOf(type.name) === `${machinery}/apis/meta/v1` && sharedKinds.includes(kind)
     const isKind = hasClient(type.name) || hasClient(type.name.replace(/List$/, '')) || bodies.test(type.name)
     if (isShared) kinds.set(type, `/v1/${kind}`)

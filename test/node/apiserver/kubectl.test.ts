@@ -1,8 +1,9 @@
-// kubectl 1.36, unmodified, against a server over a memory store: the commands that people type, and what they read.
+// kubectl, unmodified, against a server over a memory store: the commands that people type, and what they read.
 // No controllers run here, so what they would do (rollouts, deletion of namespaces' contents) is not waited for.
 import { match, ok, strictEqual } from 'node:assert/strict'
 import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { newestRelease, versionOf } from '../../../node/base/releases.ts'
 import { ApiFixture } from '../../support/api/api-fixture.ts'
 import type { Kubectl } from '../../support/kubectl.ts'
 
@@ -39,7 +40,7 @@ describe('apiserver / kubectl', function () {
   }
 
   it('version and api-resources', async () => {
-    match(await kubectl.ok(['version']), /Server Version: v1\.36\.3\+shoal/)
+    match(await kubectl.ok(['version']), new RegExp(`Server Version: ${versionOf(newestRelease)}\\+shoal`))
     const names = (await kubectl.ok(['api-resources', '--no-headers', '-o', 'name'])).trim().split('\n')
     for (const name of ['pods', 'deployments.apps', 'endpointslices.discovery.k8s.io', 'roles.rbac.authorization.k8s.io', 'leases.coordination.k8s.io', 'events.events.k8s.io']) ok(names.includes(name), name)
   })

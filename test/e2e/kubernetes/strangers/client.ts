@@ -1,6 +1,7 @@
 // The official JavaScript client in a Pod, with the token and the address that the Pod is given.
 import { deepEqual, equal } from 'node:assert/strict'
 import { join } from 'node:path'
+import { newestRelease } from '../../../../node/base/releases.ts'
 import type { Pod } from '../../../../node/objects/generated/core-v1.ts'
 import type { TestCluster } from '../../../support/clusters/cluster.ts'
 import { eventually } from '../../../support/eventually.ts'
@@ -32,6 +33,6 @@ export async function testClient(cluster: TestCluster): Promise<void> {
     log: 'serving',
     forwarded: 'HTTP/1.1 200 OK',
     resized: { generation: 2, restarts: 0 },
-    version: '36',
+    version: newestRelease.split('.')[1],
   })
 }

@@ -2,6 +2,7 @@
 import { deepEqual } from 'node:assert/strict'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { newestRelease } from '../../../../node/base/releases.ts'
 import type { TestCluster } from '../../../support/clusters/cluster.ts'
 import { condaProgram } from '../../../support/conda.ts'
 import { eventually } from '../../../support/eventually.ts'
@@ -51,7 +52,7 @@ export async function testK9s(cluster: TestCluster): Promise<void> {
     log,
   )
   try {
-    await shows(/K8s Rev:\s+v1\.36\./)
+    await shows(new RegExp(`K8s Rev:\\s+v${newestRelease}\\.`))
     const spec = { terminationGracePeriodSeconds: 0, containers: [webContainer] }
     await cluster.apply(
       JSON.stringify({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'seen', namespace: 'watched' }, spec }),

@@ -1,5 +1,6 @@
 // A cluster of mixed versions speaks the old release, and the new one from the moment at which its feature level rises.
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
+import { newestRelease } from '../../../../node/base/releases.ts'
 import { objectIn, objectsIn, stringIn } from '../../../../node/objects/access.ts'
 import type { JsonObject } from '../../../../node/objects/json.ts'
 import { ApiFixture } from '../../../support/api/api-fixture.ts'
@@ -123,9 +124,10 @@ describe('apiserver / admission / spoken release', () => {
       pod({ containers: [{ ...container, lifecycle: { stopSignal: 'SIGINT' } }] }),
     )
     deepEqual(objectsIn(made.object, 'spec', 'containers')[0]?.['lifecycle'], undefined)
+    const isOff = `which is off in Kubernetes ${newestRelease}`
     match(
       made.warnings,
-      /lifecycle.stopSignal was dropped: it belongs to the feature ContainerStopSignals, which is off in Kubernetes 1.36/,
+      new RegExp(`lifecycle.stopSignal was dropped: it belongs to the feature ContainerStopSignals, ${isOff}`),
     )
   })
 

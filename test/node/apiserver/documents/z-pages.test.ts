@@ -1,5 +1,6 @@
 // `/statusz` and `/flagz` in both forms, and who may read them.
 import { deepEqual, equal, match } from 'node:assert/strict'
+import { newestRelease, versionOf } from '../../../../node/base/releases.ts'
 import { flagz } from '../../../../node/apiserver/documents/z-pages.ts'
 import { ApiFixture } from '../../../support/api/api-fixture.ts'
 
@@ -12,7 +13,8 @@ describe('apiserver / z-pages', () => {
 
   it('tells the version of the build and the one that the cluster speaks, as text or as an object', async () => {
     api.release = '1.32'
-    match((await api.http('GET', '/statusz')).text, /^Binary version: 1\.36\.3\nEmulation version: 1\.32$/m)
+    const versions = `^Binary version: ${versionOf(newestRelease).slice(1)}\nEmulation version: 1\\.32$`
+    match((await api.http('GET', '/statusz')).text, new RegExp(versions, 'm'))
     const asked = await api.http('GET', '/statusz', {
       headers: { accept: 'application/json;v=v1beta1;g=config.k8s.io;as=Statusz' },
     })

@@ -4,6 +4,7 @@ import { createServer } from 'node:http'
 import type { Server } from 'node:http'
 import { createServer as createHttp2 } from 'node:http2'
 import type { AddressInfo } from 'node:net'
+import { newestRelease } from '../../../../node/base/releases.ts'
 import { grpcAttempt, httpAttempt, portNumber, tcpAttempt } from '../../../../node/kubelet/probes/attempts.ts'
 import { named } from '../../../support/kubelet/pod-fixtures.ts'
 
@@ -53,7 +54,7 @@ describe('kubelet / probes / attempts', () => {
   })
   it('says who it is and sends the probe\'s headers', async () => {
     await get('path')
-    deepEqual([seen['user-agent'], seen['x-test'], seen['url']], ['kube-probe/1.36', 'yes', '/path'])
+    deepEqual([seen['user-agent'], seen['x-test'], seen['url']], [`kube-probe/${newestRelease}`, 'yes', '/path'])
   })
   it('gives up in time', async () => match((await get('/slow', 50)).message, /deadline exceeded/))
   it('opens connections', async () => {
