@@ -60,6 +60,8 @@ export interface ScheduleRecord {
   readonly lacking?: string | undefined
   /** Names the host folders that the schedule neither includes nor excludes. */
   readonly uncovered?: string | undefined
+  /** One phrase for each claim whose data it did not try to save. */
+  readonly skipped?: readonly string[] | undefined
   /** Why older ones were not removed after it. */
   readonly unthinned?: string | undefined
   /** Whether the credentials may read it. Shoal 0.1 did not record that. */

@@ -122,6 +122,8 @@ export interface BackupStatus {
   readonly volumes?: number
   /** Names the host folders that the schedule neither includes nor excludes. */
   readonly uncovered?: string
+  /** One phrase for each claim whose data it did not try to save. */
+  readonly skipped?: readonly string[] | undefined
   /** Why older backups were not removed after it. */
   readonly unthinned?: string
   /** When the newest attempt failed, or made a backup that lacks volumes. */
@@ -400,6 +402,8 @@ export interface SavedReport {
   readonly volumes: readonly { readonly claim: string; readonly at: string; readonly sizeBytes: number; readonly isLive?: boolean | undefined }[]
   /** Names the host folders that were neither included nor excluded. */
   readonly uncovered?: string | undefined
+  /** One phrase for each claim whose data it did not try to save. */
+  readonly skipped?: readonly string[] | undefined
   /** One phrase for each volume that it lacks. */
   readonly lacks: readonly string[]
   /** How many images it has, and one phrase for each that it lacks. Older versions save none, and say neither. */

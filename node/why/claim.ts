@@ -5,10 +5,12 @@ import type { PersistentVolume, PersistentVolumeClaim, Pod } from '../objects/ge
 import type { StorageClass } from '../objects/generated/storage-v1.ts'
 import { isPodTerminal } from '../objects/pods/lifecycle.ts'
 import { isUnreachable } from '../objects/pods/tolerations.ts'
+import { releasePatch } from '../objects/returning/volumes.ts'
 import { claimsOf } from '../objects/volumes/claims.ts'
 import { defaultClassOf, ownProvisioner, ownRefusal } from '../objects/volumes/classes.ts'
 import { ageWords, newestCopy, progressOf, requestOf } from '../copies/api.ts'
-import { classNameOf, homeOf, isDelayed, selectedNodeOf } from '../objects/volumes/matching.ts'
+import { classNameOf, homeOf, isBound, isDelayed, selectedNodeOf } from '../objects/volumes/matching.ts'
+import { importedFolderOf, missingVolumeRemedy, otherNodeRemedy } from '../objects/volumes/imported.ts'
 import { copyCauses } from './volumes/copies.ts'
 import { volumeStatusOf } from './volumes/overview.ts'
 import { rollbackCauses } from './volumes/rollback.ts'
@@ -87,6 +89,32 @@ function pendingCause(claim: PersistentVolumeClaim, world: World): Cause {
   )
 }
 
+/** What keeps a claim that was bound, here or in the cluster that it was exported from, from its volume. */
+function bindingCause(claim: PersistentVolumeClaim, world: World): Cause | undefined {
+  const { volumeName = '' } = claim.spec ?? {}
+  const { name, namespace, uid } = claim.metadata
+  const volume = world.get(kinds.volumes, '', volumeName)
+  if (volume === 'missing' && claim.status?.phase === 'Pending') {
+    const text = `It was exported from another cluster, and waits for its PersistentVolume ${volumeName}`
+    return broken('claim-unbound', text, `${missingVolumeRemedy(volumeName)}.`)
+  }
+  const reference = ifThere(volume)?.spec?.claimRef
+  if (reference === undefined || (reference.uid ?? uid) === uid) return undefined
+  if (reference.name !== name || reference.namespace !== namespace) {
+    const text = `Its PersistentVolume ${volumeName} belongs to the claim ${reference.namespace}/${reference.name}`
+    return broken(
+      'claim-unbound',
+      text,
+      'Recreate the claim with another spec.volumeName, or with none to start empty.',
+    )
+  }
+  return broken(
+    'claim-unbound',
+    `The claimRef of its PersistentVolume ${volumeName} has the uid of an earlier claim of this name`,
+    `To give it that volume: kubectl patch pv ${volumeName} -p '${JSON.stringify(releasePatch)}'`,
+  )
+}
+
 /** A volume that lies on one Node is gone with it. */
 function homeCauses({ metadata, spec }: PersistentVolumeClaim, world: World): readonly Cause[] {
   const volume = ifThere(world.get(kinds.volumes, '', spec?.volumeName ?? ''))
@@ -94,6 +122,11 @@ function homeCauses({ metadata, spec }: PersistentVolumeClaim, world: World): re
   if (volume === undefined || home === undefined) return []
   const node = world.get(kinds.nodes, '', home)
   if (node === 'hidden' || (node !== 'missing' && !isUnreachable(node))) return []
+  const imported = importedFolderOf(volume)
+  if (imported !== undefined && node === 'missing') {
+    const text = `Its imported volume is on the Node ${home}, which is not in this cluster`
+    return [broken('volume-node-lost', text, `${otherNodeRemedy(imported)}.`)]
+  }
   const key = `${metadata.namespace}/${metadata.name}`
   const copy = newestCopy(volume)
   const otherwise =
@@ -115,6 +148,8 @@ function causesOf(claim: PersistentVolumeClaim, world: World): readonly Cause[] 
     const users = usersOf(claim, world).map(({ metadata }) => metadata.name ?? '')
     return [users.length === 0 ? held : { ...held, figures: [`It is used by ${listed(users)}.`] }]
   }
+  const unbound = isBound(claim) && claim.status?.phase !== 'Bound' ? bindingCause(claim, world) : undefined
+  if (unbound !== undefined) return [unbound]
   if (claim.status?.phase === 'Lost')
     return [
       broken(

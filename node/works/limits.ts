@@ -12,3 +12,6 @@ export const signOfLifeMs = 250
 export const backupTidyMs = 3_600_000
 /** So many of the volumes that a backup lacks are named in its event and in `shoal status`; the others are counted. */
 export const lacksNamed = 5
+
+/** The record of a backup names so many claims that it leaves out, and counts the others. */
+export const skippedNamed = 200

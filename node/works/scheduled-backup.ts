@@ -53,7 +53,7 @@ import { revealing } from '../peer/keys/secrets-at-rest.ts'
 import type { Peer } from '../peer/peer.ts'
 import { unchanged } from '../peer/records.ts'
 import type { StateReader } from '../store/types.ts'
-import { backupLookMs, backupRecordCommitMs, backupTidyMs, lacksNamed } from './limits.ts'
+import { backupLookMs, backupRecordCommitMs, backupTidyMs, lacksNamed, skippedNamed } from './limits.ts'
 
 const backupKey = 'backup'
 const tidyKey = 'tidy'
@@ -273,7 +273,7 @@ class ScheduledBackup implements Controller {
   #finish(
     { to }: Schedule,
     place: Place,
-    { name, savedMs, sizeBytes, volumes, images, head, uncovered }: Saved,
+    { name, savedMs, sizeBytes, volumes, images, head, uncovered, skipped = [] }: Saved,
   ): Partial<ScheduleRecord> {
     const { logger } = this.#parts
     const lacks = volumes === undefined ? [] : [...lacksOf(volumes), ...imageLacksOf(images)]
@@ -285,7 +285,9 @@ class ScheduledBackup implements Controller {
     if (lacking !== undefined) this.#warn('BackupIncomplete', lacking)
     if (uncovered !== undefined) this.#warn('BackupLacksFolders', `${name} lacks ${uncovered}`)
     if (place.warning !== undefined) this.#warn('BackupNotReadBack', place.warning)
-    return { savedMs, name, sizeBytes, volumes: head.volumes?.saved, lacking, uncovered }
+    const unnamed = skipped.length > skippedNamed ? [`${skipped.length - skippedNamed} more claims`] : []
+    const named = skipped.length === 0 ? {} : { skipped: [...skipped.slice(0, skippedNamed), ...unnamed] }
+    return { savedMs, name, sizeBytes, volumes: head.volumes?.saved, lacking, uncovered, ...named }
   }
 
   #warn(reason: string, message: string): void {

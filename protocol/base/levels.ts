@@ -85,3 +85,6 @@ export const backupPolicyLevel = 13
 
 /** Every member keeps a project's users within the `allow` that an administrator has fixed. */
 export const fixedAllowLevel = 13
+
+/** Every node backs up and restores the folder of a volume that was imported from k3s. */
+export const importedVolumesLevel = 13

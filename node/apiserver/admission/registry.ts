@@ -5,6 +5,7 @@ import { defaultIngressClass } from './default-ingress-class.ts'
 import { defaultTolerations } from './default-tolerations.ts'
 import { deviceClaims } from './device-claims.ts'
 import { certificateRequests } from './certificate-requests.ts'
+import { exportedClaimRef, importWarnings, rancherClass } from './imported-volumes.ts'
 import { limitRanger } from './limit-ranger.ts'
 import { admissionGroup } from './matching.ts'
 import { mountableSecrets } from './mountable-secrets.ts'
@@ -32,6 +33,7 @@ import type { AdmissionPlugin, AdmissionRequest, AdmissionWorld } from './types.
 const plugins: readonly AdmissionPlugin[] = [
   namespaceProtection, limitRanger, nodeRestriction, serviceAccount, defaultTolerations, priority, oneDefaultPriority, runtimeClass, defaultIngressClass, defaultStorageClass,
   claimResize, rbacEscalation, certificateRequests, podTopologyLabels, earlierPods, confinedDefaults,
+  exportedClaimRef, rancherClass,
 ]
 
 /** Those of them that protect. Webhooks and policies have the last word in the second round, so these see what that has left. */
@@ -40,7 +42,7 @@ const guards: readonly AdmissionPlugin[] = [limitRanger, nodeRestriction, oneDef
 /** Those that only judge, and see the object as it would be stored. */
 const judges: readonly AdmissionPlugin[] = [
   teamSettings, mountableSecrets, podSecurity, podResize, runtimeOverhead, laterValues, claimWarnings, serviceRanges, deviceClaims,
-  grantsSetting, allowSetting, projectGrants,
+  grantsSetting, allowSetting, projectGrants, importWarnings,
 ]
 
 /** Whether the cluster has any such configuration that may be for the request. What asks them is loaded with the first. */

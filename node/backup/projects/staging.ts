@@ -32,6 +32,7 @@ import {
 } from '../../objects/volumes/host-folders.ts'
 import { homeOf } from '../../objects/volumes/matching.ts'
 import { isSetAside, restoreSettingAside } from '../../objects/volumes/set-aside.ts'
+import { isImportedVolume } from '../../objects/volumes/imported.ts'
 import { restoreRefused } from './errors.ts'
 import { claimNamed, claimsPrefix, nodeNamed, volumesNamed } from '../state/objects.ts'
 import { holdKey, stagedAnnotation } from '../state/transient.ts'
@@ -73,7 +74,8 @@ function forClaim(parts: ProjectParts, project: SavedProject, title: string, cop
   if (claim === undefined)
     throw refused(project, `${title} is deleted, but its volume is not; restore without --replace-data first`)
   if (present === undefined) throw refused(project, `${title} has no storage yet; delete it first`)
-  if (!isOwnVolume(present)) throw refused(project, `Shoal does not manage the volume of ${title}`)
+  if (!isOwnVolume(present) && !isImportedVolume(present))
+    throw refused(project, `Shoal does not manage the volume of ${title}`)
   if (requestOf(claim) !== undefined || claim.metadata.deletionTimestamp !== undefined)
     throw refused(project, `${title} is being moved, recovered or deleted`)
   const like = {

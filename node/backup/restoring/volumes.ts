@@ -25,6 +25,7 @@ import {
 import { undeletedAnnotation } from '../../objects/volumes/deleted.ts'
 import { homeOf } from '../../objects/volumes/matching.ts'
 import { copiedAt } from '../../objects/volumes/snapshots.ts'
+import { isImportedVolume } from '../../objects/volumes/imported.ts'
 import type { Data } from './data.ts'
 import type { Outcome } from './types.ts'
 
@@ -83,6 +84,7 @@ function lostBy(volume: JsonObject, { isSameCluster, hasNode }: VolumeView): str
   // Only its home can have the data of a volume that lies on one machine.
   const home = homeOf(typed(volume))
   if (home !== undefined && !hasNode(home)) return `its data was on ${home}, which is not in this cluster`
+  if (isImportedVolume(typed(volume))) return undefined
   return isSameCluster && stringIn(volume, 'spec', 'persistentVolumeReclaimPolicy') === 'Delete'
     ? 'its data was deleted with its volume'
     : undefined

@@ -45,7 +45,9 @@ function dataIn(store: StateReader): readonly Data[] {
     const shared = { name: `${folder.node}:${folder.path}`, source: folder.path, volume, createdAt }
     return folder.namespaces.map((namespace): Data => ({ ...shared, kind: 'folder', namespace }))
   })
+  const saved = new Set(subjects.map(({ volume }) => volume.metadata.name))
   const external = volumesNamed(store)
+    .filter(({ metadata }) => !saved.has(metadata.name))
     .filter((volume) => volume.status?.phase === 'Bound' && !isOwnVolume(volume) && !hostFolderOf(volume))
     .map(({ spec }): Data => {
       const { namespace = '', name = '' } = spec?.claimRef ?? {}

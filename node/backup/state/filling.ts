@@ -4,7 +4,7 @@ import type { Client } from '../../client/client.ts'
 import { events } from '../../client/resource-types.ts'
 import { isUnreachable } from '../../objects/pods/tolerations.ts'
 import { fillingOf, isToBeFilled } from '../../copies/api.ts'
-import { hostFolderOf } from '../../objects/volumes/host-folders.ts'
+import { outsideFolderOf } from '../../objects/volumes/imported.ts'
 import { homeOf } from '../../objects/volumes/matching.ts'
 import type { StateReader } from '../../store/types.ts'
 import { folderSubjectsIn, nodeNamed, subjectsIn } from './objects.ts'
@@ -27,7 +27,7 @@ export async function fillingVolumes({
     const home = peer === undefined ? undefined : nodeNamed(store, peer)
     if (home !== undefined && isUnreachable(home)) return { claim, peer, failure: 'Its node is gone' }
     // A folder keeps its volume, whose events may be of an earlier restore.
-    if (hostFolderOf(volume) !== undefined) {
+    if (outsideFolderOf(volume) !== undefined) {
       const said = fillingOf(volume)
       return { claim, peer, failure: said?.state === 'failed' ? said.message : undefined }
     }

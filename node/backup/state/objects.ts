@@ -1,11 +1,14 @@
 // Reads the claims, volumes and Nodes that backups of volumes ask about, straight from this peer's copy of the state.
+import { importedVolumesLevel } from '../../../protocol/base/levels.ts'
 import type { Node, PersistentVolume, PersistentVolumeClaim } from '../../objects/generated/core-v1.ts'
 import { folderTitle, hostFolderOf } from '../../objects/volumes/host-folders.ts'
+import { agreedLevel } from '../../peer/writes/feature-levels.ts'
 import type { StateReader, StoredValue } from '../../store/types.ts'
 import { folderVolumePrefix } from '../folders/volumes.ts'
 import { type Subject, subjectOf } from '../volumes/saving.ts'
 import type { Origin } from '../../base/restoring/status.ts'
 import { rehearsalKey, rehearsalOf } from '../../objects/returning/rehearsal.ts'
+import { isImportedVolume } from '../../objects/volumes/imported.ts'
 
 export const claimsPrefix = '/registry/core/persistentvolumeclaims/'
 export const volumesPrefix = '/registry/core/persistentvolumes/'
@@ -37,6 +40,10 @@ export const nodeNamed = (store: StateReader, name: string): Node | undefined =>
 export const claimNamed = (store: StateReader, key: string): PersistentVolumeClaim | undefined =>
   objectAt(store, claimsPrefix + key)
 
+/** A volume by its name. */
+export const volumeNamed = (store: StateReader, name: string): PersistentVolume | undefined =>
+  objectAt(store, volumesPrefix + encodeURIComponent(name))
+
 /** The volumes whose names begin so. */
 export const volumesNamed = (store: StateReader, prefix = ''): readonly PersistentVolume[] =>
   objectsUnder(store, volumesPrefix + prefix)
@@ -52,7 +59,7 @@ export function folderSubjectsIn(store: StateReader): readonly Subject[] {
 /** The claims whose data belongs into a backup. */
 export function subjectsIn(store: StateReader): readonly Subject[] {
   const claims = store.range(claimsPrefix).items.map((stored): PersistentVolumeClaim => JSON.parse(textOf(stored)))
-  return claims.flatMap(
-    (claim) => subjectOf(claim, (name) => objectAt(store, volumesPrefix + encodeURIComponent(name))) ?? [],
-  )
+  const subjects = claims.flatMap((claim) => subjectOf(claim, (name) => volumeNamed(store, name)) ?? [])
+  // An older node would look for the folder among its own, and save an empty one.
+  return subjects.filter(({ volume }) => !isImportedVolume(volume) || agreedLevel(store) >= importedVolumesLevel)
 }

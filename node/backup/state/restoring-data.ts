@@ -9,6 +9,7 @@ import type { JsonObject } from '../../objects/json.ts'
 import { awaitedBy, keyOfRepository, keySecretName } from '../../copies/api.ts'
 import { isOwnVolume } from '../../objects/volumes/classes.ts'
 import { homeOf } from '../../objects/volumes/matching.ts'
+import { isImportedVolume } from '../../objects/volumes/imported.ts'
 import type { ReadEntry } from '../file/types.ts'
 import { type FoldersView, RestoredFolders } from './restoring-folders.ts'
 import { NamedImages } from '../images/named.ts'
@@ -88,7 +89,11 @@ export class RestoredData {
       )
       if (data !== undefined)
         this.#found.set(key, 'copy' in data ? { ...data, node: this.#nodeFor(key, volume) } : data)
-      else if (backup.head.volumes !== undefined && volume !== undefined && isOwnVolume(volume))
+      else if (
+        backup.head.volumes !== undefined &&
+        volume !== undefined &&
+        (isOwnVolume(volume) || isImportedVolume(volume))
+      )
         this.notes.push(`${claim} is left out of the backup, and begins empty unless its node has kept its data`)
     }
     const places = new Set([...this.#finder.used].map(({ name }) => systemSecretsPrefix + name))

@@ -1,6 +1,8 @@
 // Makes a backup in a folder or bucket, with the data of volumes if that is asked for: first their copies, then the
 // marks that hold these, then the images, and last the file. So whatever file is there has all that it names.
 import { copiesLevel } from '../../../protocol/base/levels.ts'
+import type { PersistentVolumeClaim } from '../../objects/generated/core-v1.ts'
+import { isMachineClaim } from '../../objects/volumes/host-folders.ts'
 import { agreedLevel } from '../../peer/writes/feature-levels.ts'
 import type { StateReader } from '../../store/types.ts'
 import { volumesTooEarly } from '../errors.ts'
@@ -10,11 +12,13 @@ import { checkSelectionLevel, planFolders, type SurveyParts, titlesOf } from './
 import { saveMark } from '../places/marks.ts'
 import { backupName, clusterPrefix } from '../places/names.ts'
 import type { Place } from '../places/types.ts'
-import { isSelected, selectionIn, uncoveredText } from '../volumes/selection.ts'
+import { isSelected, type Selection, selectionIn, uncoveredText } from '../volumes/selection.ts'
+import { whyNoSubject } from '../volumes/skipped.ts'
 import { isNodeTie } from '../volumes/sources.ts'
+import { claimsPrefix, objectsUnder, volumeNamed } from './objects.ts'
 import { type SavingParts, saveVolumes, type VolumesOrder } from './saving-volumes.ts'
 import { type Sealed, takeBackup, type Taken, type TakingParts } from './taking.ts'
-import { lastingSubjects } from './transient.ts'
+import { lastingSubjects, transientKeys } from './transient.ts'
 
 /** A backup that is there, and was read back. */
 export interface Saved {
@@ -27,6 +31,8 @@ export interface Saved {
   readonly volumes: readonly BackupVolume[] | undefined
   /** Names the host folders that were neither included nor excluded. */
   readonly uncovered?: string | undefined
+  /** One phrase for each claim whose data it did not try to save. */
+  readonly skipped?: readonly string[] | undefined
 }
 
 /** Throws SHOAL_VOLUMES_TOO_EARLY while a peer of the cluster would neither copy nor fill a volume. */
@@ -61,6 +67,27 @@ export async function saveObjects(
   return { name, savedMs, head, images, sizeBytes: await place.save(name, content), volumes: sealed?.volumes }
 }
 
+/** One phrase for each claim that has no entry among the `saved` volumes. */
+export function skippedClaims(
+  store: StateReader,
+  selection: Selection,
+  saved: readonly BackupVolume[],
+): readonly string[] {
+  const isTransient = transientKeys(store)
+  const known = new Set(saved.map(({ claim }) => claim))
+  const subjects = new Set(lastingSubjects(store).map(({ claim }) => claim))
+  function reasonFor(title: string, claim: PersistentVolumeClaim): string {
+    if (isTransient(claimsPrefix + title)) return 'it belongs to a clone'
+    if (!isSelected(title, selection)) return 'it is excluded'
+    if (subjects.has(title)) return 'it got its volume during the backup'
+    return whyNoSubject(claim, volumeNamed(store, claim.spec?.volumeName ?? ''))
+  }
+  return objectsUnder<PersistentVolumeClaim>(store, claimsPrefix).flatMap((claim) => {
+    const title = `${claim.metadata.namespace}/${claim.metadata.name}`
+    return known.has(title) || isMachineClaim(claim) ? [] : [`${title} (${reasonFor(title, claim)})`]
+  })
+}
+
 /** Saves volumes and objects. A volume that cannot be saved is named in the answer, and keeps nothing else from it. */
 export async function saveWithVolumes(
   parts: TakingParts & SavingParts & SurveyParts,
@@ -91,5 +118,6 @@ export async function saveWithVolumes(
   const saved = await saveVolumes(parts, place, order, selection.withFolders ? wanted : [])
   const { withEarlierCopies } = await import('./earlier.ts')
   const volumes = await withEarlierCopies({ place, cluster, passphrase: sealed.passphrase }, parts.store, saved)
-  return { ...(await saveObjects(parts, place, { ...sealed, volumes, omitted, leftOut }, order.check)), uncovered }
+  const backup = await saveObjects(parts, place, { ...sealed, volumes, omitted, leftOut }, order.check)
+  return { ...backup, uncovered, skipped: skippedClaims(parts.store, selection, volumes) }
 }

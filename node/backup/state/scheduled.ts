@@ -65,6 +65,7 @@ export function readScheduleRecord(store: Pick<StateReader, 'get'>): ScheduleRec
     data: stringsIn(one, 'data'),
     sinceMs: numberIn(one, 'sinceMs') ?? 0,
   }))
+  const skipped = stringsIn(record, 'skipped')
   return {
     to: '',
     every: '',
@@ -77,6 +78,7 @@ export function readScheduleRecord(store: Pick<StateReader, 'get'>): ScheduleRec
     ...number('volumes'),
     ...text('lacking'),
     ...text('uncovered'),
+    ...(skipped.length === 0 ? {} : { skipped }),
     ...text('unthinned'),
     ...number('failedMs'),
     ...text('reason'),
@@ -116,6 +118,7 @@ export function backupStatus(store: Pick<StateReader, 'get'>): BackupStatus | un
     ...(savedMs === undefined ? {} : { saved: timestamp(savedMs), name: name ?? '', sizeBytes: sizeBytes ?? 0 }),
     ...(volumes === undefined ? {} : { volumes }),
     ...(record.uncovered === undefined ? {} : { uncovered: record.uncovered }),
+    ...(record.skipped === undefined ? {} : { skipped: record.skipped }),
     ...(unthinned === undefined ? {} : { unthinned }),
     ...(trial === undefined ? {} : { trial }),
     ...(record.keepsDeleted === true ? { keepsDeleted: true } : {}),

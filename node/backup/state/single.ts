@@ -53,6 +53,7 @@ export async function saveSingle(
     images,
     volumes = [],
     uncovered,
+    skipped,
   } = await saving.catch(async (error: unknown) => {
     // The place may be gone, like the folder of a command that was interrupted.
     if (placeFailed.is(error)) await withdrawUnanswered(client, volumesNamed(store), by)
@@ -74,6 +75,7 @@ export async function saveSingle(
     newest: head.newest,
     volumes: saved,
     uncovered,
+    skipped,
     lacks: lacksOf(volumes),
     images: head.images?.saved,
     imageLacks: imageLacksOf(images),

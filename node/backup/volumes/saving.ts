@@ -5,6 +5,7 @@ import { isUnreachable } from '../../objects/pods/tolerations.ts'
 import { isOwnVolume } from '../../objects/volumes/classes.ts'
 import { answersTo, awaitedBy, type Copy, type CopyRequest, failureOf, isToBeFilled } from '../../copies/api.ts'
 import { homeOf, isBound } from '../../objects/volumes/matching.ts'
+import { isImportedVolume } from '../../objects/volumes/imported.ts'
 import type { BackupVolume } from '../file/types.ts'
 
 /** Who asks volumes for the copies of the schedule. Single backups have a word for each place behind it. */
@@ -22,8 +23,8 @@ export interface Subject {
 }
 
 /**
- * The claim with its volume, if that is one of Shoal's own. What is on its way out, or lives only as long as a Pod, is
- * not restored.
+ * The claim with its volume, if that is one of Shoal's own or imported. What is on its way out, or lives only as long
+ * as a Pod, is not restored.
  */
 export function subjectOf(
   claim: PersistentVolumeClaim,
@@ -36,7 +37,10 @@ export function subjectOf(
   )
     return undefined
   const volume = volumeNamed((isBound(claim) ? claim.spec?.volumeName : awaitedBy(claim)) ?? '')
-  if (volume === undefined || (isBound(claim) && !isOwnVolume(volume))) return undefined
+  if (volume === undefined) return undefined
+  // An exported claim names its volume before that is bound to it.
+  const isImported = isImportedVolume(volume) && volume.spec?.claimRef?.uid === claim.metadata.uid
+  if (isBound(claim) && !isOwnVolume(volume) && !isImported) return undefined
   return { claim: `${namespace}/${name}`, volume }
 }
 

@@ -29,12 +29,14 @@ export async function readPolicy(context: CliContext, flags: TargetFlags): Promi
   }
 }
 
-function reportSaved(context: CliContext, { name, sizeBytes = 0, volumes, uncovered, unthinned }: BackupStatus): void {
+function reportSaved(context: CliContext, status: BackupStatus): void {
+  const { name, sizeBytes = 0, volumes, uncovered, skipped = [], unthinned } = status
   const data = volumes === undefined ? '' : `, with the data of ${volumes} ${volumes === 1 ? 'volume' : 'volumes'}`
   context.out(`${name} is there (${sizeText(sizeBytes)})${data}`)
   if (volumes === undefined)
     context.err('These backups lack volumes, and built or loaded images. --volumes includes them.')
   if (uncovered !== undefined) context.err(`These backups lack ${uncovered}`)
+  for (const claim of skipped) context.err(`These backups leave out ${claim}`)
   if (unthinned !== undefined) context.err(`Older backups stay: ${unthinned}`)
 }
 

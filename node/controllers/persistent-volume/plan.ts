@@ -78,9 +78,13 @@ export function withStatus(claim: PersistentVolumeClaim, status: PersistentVolum
 function planBound(view: ClaimView): ClaimPlan {
   const { claim, named } = view
   const lost = (reason: string, message: string): ClaimPlan => withStatus(claim, { phase: 'Lost' }, warn(reason, message))
+  // A claim that was exported from another cluster says that it is bound before it has ever been here.
+  const isUnproven = claim.status?.phase === 'Pending' && named?.spec?.claimRef?.uid !== claim.metadata.uid
+  if (isUnproven && (named === undefined || named.spec?.claimRef !== undefined)) return planNamed(view)
   if (named === undefined) return lost('ClaimLost', 'Bound claim has lost its PersistentVolume. Data on the volume is lost!')
   const reference = named.spec?.claimRef
   if (reference === undefined) return { step: { kind: 'take', volume: named, chosen: true } }
+  if (reference.uid !== claim.metadata.uid && isMeantFor(named, claim)) return bindTo(claim, named, false)
   if (reference.uid !== claim.metadata.uid) return lost('ClaimMisbound', 'Two claims are bound to the same volume, this one is bound incorrectly')
   const loss = view.rules.bound(view, named)
   if (loss !== undefined) return loss

@@ -6,6 +6,8 @@ import { authorize } from '../../identity/rbac.ts'
 import { objectsIn, stringIn } from '../../objects/access.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import { onPeerLossAnnotation, ownProvisioner } from '../../objects/volumes/classes.ts'
+import { rancherProvisioner } from '../../objects/volumes/imported.ts'
+import { provisionedBy } from '../../objects/volumes/annotations.ts'
 import { noEffect } from '../../resources/no-effect.ts'
 import {
   bucketHolder,
@@ -117,6 +119,14 @@ function warningOf(name: string, { said, storageClass }: Place, world: Admission
     : undefined
 }
 
+/** The class of an imported volume may be one of Shoal's. Backups run its hook. */
+function importWarningOf(name: string, claim: JsonObject, world: AdmissionWorld): string | undefined {
+  const volume = world.find('', 'persistentvolumes', '', stringIn(claim, 'spec', 'volumeName'))
+  const isImported = stringIn(volume, 'metadata', 'annotations', provisionedBy) === rancherProvisioner
+  const isForBackups = name === hookSetting || name === hookContainerSetting
+  return isImported && !isForBackups ? 'has no effect: an imported volume has backups, but no copies' : undefined
+}
+
 /** Whether the object is a class of the built-in provisioner with a parameter that is no setting. */
 function hasUnknownParameter(object: JsonObject): boolean {
   const names = Object.keys(textsIn(object, 'parameters'))
@@ -175,7 +185,8 @@ export const copySettings: AdmissionPlugin = {
         `${hookSetting} runs a command in Pods, which needs the right to create pods/exec`,
       )
     for (const { place, name, field } of written) {
-      const why = warningOf(name, place, world) ?? leavingWarningOf(name, place, world)
+      const why =
+        importWarningOf(name, object, world) ?? warningOf(name, place, world) ?? leavingWarningOf(name, place, world)
       if (why !== undefined) warn(`${field} ${why}`)
     }
     return object

@@ -17,6 +17,7 @@ import { storedText } from '../model/stored.ts'
 import { hostFolderOf } from '../../objects/volumes/host-folders.ts'
 import { homeOf } from '../../objects/volumes/matching.ts'
 import { copiedAt } from '../../objects/volumes/snapshots.ts'
+import { isImportedVolume } from '../../objects/volumes/imported.ts'
 import { hasCompressingRestic, hasOldRestic } from '../../programs/model/versions.ts'
 import { avoidedMs, keptSourcesMs } from '../limits.ts'
 import { chooseHolders } from './choice.ts'
@@ -117,7 +118,8 @@ function annotating(volume: PersistentVolume, wanted: { readonly [name: string]:
 export function planAssignment(view: AssignmentView): AssignmentPlan {
   const { volume, claim, storageClass, key } = view
   const isFolder = hostFolderOf(volume) !== undefined
-  if (!isOwnVolume(volume) && !isFolder) return { kind: 'nothing' }
+  const isImported = isImportedVolume(volume)
+  if (!isOwnVolume(volume) && !isFolder && !isImported) return { kind: 'nothing' }
   const before = assignmentOf(volume)
   const isClaimed =
     claim !== undefined &&
@@ -132,7 +134,8 @@ export function planAssignment(view: AssignmentView): AssignmentPlan {
         ? {}
         : { [assignmentAnnotation]: storedText({ key: before.key, holders: [], ofClass, requests: [] }) },
     )
-  const settings = settingsIn(ofClass, claim?.metadata.annotations)
+  // An imported volume cannot fail over, so it is copied only for backups.
+  const settings = isImported ? undefined : settingsIn(ofClass, claim?.metadata.annotations)
   const requests = requestsOf(volume).filter(({ to }) => to !== homeOf(volume))
   const sources = needsSources(view, settings) ? {} : { [fillAnnotation]: null }
   // Copies that are turned off stay within reach while they are all that there is.

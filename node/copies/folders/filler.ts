@@ -1,11 +1,11 @@
-// Restores the host folders of this node whose volumes ask for it, and reports on each volume how that went.
+// Restores the host folders and imported volumes of this node that ask for it, and reports on each how that went.
 import { timestamp } from '../../base/clock.ts'
 import { messageOf } from '../../base/errors.ts'
 import { WorkQueue, type WorkResult } from '../../base/work-queue.ts'
 import { referenceTo } from '../../client/event-recorder.ts'
 import { persistentVolumes } from '../../client/resource-types.ts'
 import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
-import { hostFolderOf } from '../../objects/volumes/host-folders.ts'
+import { outsideFolderOf } from '../../objects/volumes/imported.ts'
 import { filling, isToBeFilled } from '../../objects/volumes/replacement.ts'
 import { copiedAt } from '../../objects/volumes/snapshots.ts'
 import type { FillerDeps } from '../filling/filler.ts'
@@ -67,7 +67,7 @@ export class FolderFiller {
   consider(volume: PersistentVolume): void {
     const { self, volumes, clock } = this.#deps
     const { name = '' } = volume.metadata
-    if (hostFolderOf(volume)?.node !== self) return
+    if (outsideFolderOf(volume)?.node !== self) return
     const order = orderIn(volumes.get(name))
     if (order === this.#standing.get(name)?.order) return
     this.#standing.get(name)?.changed.abort()
@@ -107,7 +107,7 @@ export class FolderFiller {
   async #restore(volume: PersistentVolume, copy: Copy, signal: AbortSignal): Promise<Annotations> {
     const { repositories, instants, recorder, clock, volumesDirectory } = this.#deps
     const { name = '' } = volume.metadata
-    const path = hostFolderOf(volume)?.path ?? ''
+    const path = outsideFolderOf(volume)?.path ?? ''
     const fill = folderFillOf(volume)
     const done = await restoreFolder({
       ...fill,

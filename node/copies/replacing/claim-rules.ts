@@ -12,6 +12,7 @@ import { type ClaimPlan, type Tell, warn } from '../../controllers/persistent-vo
 import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
 import { ownProvisioner } from '../../objects/volumes/classes.ts'
 import { classNameOf, isDelayed, selectedNodeOf } from '../../objects/volumes/matching.ts'
+import { rancherProvisioner } from '../../objects/volumes/imported.ts'
 import { awaitedBy, inPlaceOf, restoredName, restoringFrom } from '../model/restoring.ts'
 import { planLoss } from './loss.ts'
 
@@ -33,7 +34,9 @@ function planRestored(view: ClaimView): ClaimPlan | undefined {
   if (storageClass === undefined)
     return pending(warn('ProvisioningFailed', `storageclass.storage.k8s.io "${classNameOf(claim)}" not found`))
   if (isDelayed(storageClass) && selectedNodeOf(claim) === undefined) return pending(waiting(users))
-  const next = planProvisioning(view, storageClass, restoredName(awaited))
+  // That provisioner cannot fill a volume, and its volumes are in backups too.
+  const provisioner = storageClass.provisioner === rancherProvisioner ? ownProvisioner : storageClass.provisioner
+  const next = planProvisioning(view, { ...storageClass, provisioner }, restoredName(awaited))
   if (next.kind === 'volume') return { step: { kind: 'provision', volume: inPlaceOf(placeholder, next.volume) } }
   if (next.kind === 'elsewhere') return { step: { kind: 'unselect' }, tell: warn('ProvisioningFailed', next.reason) }
   return pending(

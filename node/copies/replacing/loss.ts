@@ -15,6 +15,7 @@ import { copiesOf, copySettingsOf, isOn, newestCopy, notAsking, oneLineSetting, 
 import { lonePublicMachine } from '../../objects/node-address.ts'
 import { isUnfenced, oneLineReason } from '../../objects/volumes/fencing.ts'
 import { homeOf } from '../../objects/volumes/matching.ts'
+import { importedFolderOf, isImportedVolume, otherNodeRemedy } from '../../objects/volumes/imported.ts'
 import type { ClaimPlan } from '../../controllers/persistent-volume/types.ts'
 
 interface LossView {
@@ -46,6 +47,8 @@ export function whyNotMovable({ claim, storageClass, nodes, users }: LossView, v
 
 /** Whether the claim is made anew by itself when its peer is gone: its class says so, and it has not asked to come back from a copy. */
 export function beginsEmpty(claim: PersistentVolumeClaim, volume: PersistentVolume, storageClass: StorageClass | undefined): boolean {
+  // Its node may only have had another name in the cluster that it comes from.
+  if (isImportedVolume(volume)) return false
   if (storageClass?.metadata.annotations?.[onPeerLossAnnotation] !== 'recreate' || requestOf(claim) !== undefined) return false
   return copySettingsOf(claim, storageClass)?.comeBackAfterMs === undefined || newestCopy(volume) === undefined
 }
@@ -87,8 +90,14 @@ export function waitingMessage(
     const at = pod.spec?.nodeName ?? ''
     if (home === undefined || (at !== '' && at !== home)) continue
     const { namespace, name } = volume.spec?.claimRef ?? {}
+    const imported = importedFolderOf(volume)
+    if (imported !== undefined && !nodes.some((node) => node.metadata.name === home)) {
+      const unknown = `The imported volume of its claim ${name} is on the node ${home}, which is not in this cluster`
+      return `${unknown}. ${otherNodeRemedy(imported)}.`
+    }
     const how = nodes.some((node) => node.metadata.name === home && isShutDown(node)) ? 'was shut down' : 'is gone'
     const lost = `The volume of its claim ${name} lies on the node ${home}, which ${how}`
+    if (imported !== undefined) return `${lost}: the Pod waits until it is back.`
     const copy = newestCopy(volume)
     if (copy !== undefined) return `${lost}. ${outlook(whyNot(volume))} To go on now from the copy of ${copy.at}: shoal volume recover ${namespace}/${name}`
     const held = whyNot(volume) ?? ''

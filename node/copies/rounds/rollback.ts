@@ -1,7 +1,7 @@
 // Notices during a round that the volume's disk was set back, and has the record spare the newer copies. Either the
 // record names copies that the volume's mark does not know, or the record went back too, and only a holder has them.
 import { timestamp } from '../../base/clock.ts'
-import { hostFolderOf } from '../../objects/volumes/host-folders.ts'
+import { outsideFolderOf } from '../../objects/volumes/imported.ts'
 import { resticFailed } from '../errors.ts'
 import { recordOf, type Snapshot } from '../model/record.ts'
 import { keptUntil } from '../model/rollback.ts'
@@ -13,9 +13,9 @@ type Subject = Pick<RoundOrder, 'volume' | 'assignment'>
 
 const latestOf = (...times: string[]): string => times.sort().at(-1) ?? ''
 
-/** A host folder has no mark: it may be on any disk. */
+/** A host folder or imported volume has no mark: it may be on any disk. */
 const markOf = async (volumesDirectory: string, { volume, assignment }: Subject): Promise<Mark | undefined> =>
-  hostFolderOf(volume) === undefined
+  outsideFolderOf(volume) === undefined
     ? readMark(volumesDirectory, volume.metadata.name ?? '', assignment.key)
     : undefined
 

@@ -8,7 +8,7 @@ import { timestamp, withTimeout } from '../../base/clock.ts'
 import { ShoalError } from '../../base/errors.ts'
 import { persistentVolumes } from '../../client/resource-types.ts'
 import type { Instant, LiveFolder } from '../../kubelet/volumes/instant/types.ts'
-import { hostFolderOf } from '../../objects/volumes/host-folders.ts'
+import { outsideFolderOf } from '../../objects/volumes/imported.ts'
 import { hostSource } from '../folders/source.ts'
 import { type CopyAssignment, receiversOf } from '../model/assignment.ts'
 import { copyWithData } from '../model/copies.ts'
@@ -296,7 +296,7 @@ export class Round {
 
   async #source(): Promise<RoundSource> {
     const { volumesDirectory } = this.#deps
-    const hostFolder = hostFolderOf(this.#order.volume)
+    const hostFolder = outsideFolderOf(this.#order.volume)
     if (hostFolder === undefined) return { folder: await this.#folder(), exclude: [] }
     const { path, exclude } = await hostSource(hostFolder.path, volumesDirectory)
     return { folder: join(volumesDirectory, this.#name), hostPath: path, exclude }

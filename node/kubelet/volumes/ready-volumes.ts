@@ -13,6 +13,8 @@ export interface ReadyVolume {
   readonly measure?: (() => Promise<Room | undefined>) | undefined
   /** The claim that it stands for. */
   readonly claim: { readonly namespace: string; readonly name: string } | undefined
+  /** The name of that claim's PersistentVolume. */
+  readonly persistentName?: string | undefined
 }
 
 /** What the reference calls those who set up a volume where it is not simply the name of the field. */

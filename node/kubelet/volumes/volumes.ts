@@ -23,6 +23,7 @@ import type { CsiStorage } from './csi/storage.ts'
 import { VolumeContents } from './contents.ts'
 import { ExclusiveVolumes } from './exclusive-volumes.ts'
 import type { VolumeInstants } from './instant/types.ts'
+import { whyNotImported } from './local/imported.ts'
 import { removeFolder } from './mount-table.ts'
 import { withoutPeerData } from './peer-data.ts'
 import { pluginOf, ReadyVolumes } from './ready-volumes.ts'
@@ -107,6 +108,8 @@ export class Volumes {
     const kind = this.#kindOf(wanted)
     if (kind === undefined) throw volumeFailed.make({ volume: volume.name, reason: refusedKind(wanted) })
     if (persistent?.spec?.volumeMode === 'Block' && kind.hasDevices !== true) throw volumeFailed.make({ volume: volume.name, reason: 'only volumes of kind local and csi can be block devices: use a claim with volumeMode Filesystem, under volumeMounts' })
+    const reason = persistent && await whyNotImported(pod, persistent, this.#folders.volumesDirectory)
+    if (reason !== undefined) throw volumeFailed.make({ volume: volume.name, reason })
     await this.#exclusive.lock(wanted)
     const { clock, metrics } = this.#deps
     const [startMs, plugin] = [clock.bootMs(), pluginOf(volume)]
@@ -117,7 +120,14 @@ export class Volumes {
       const { namespace, uid } = identityOf(pod)
       const claim = claimOf(pod, volume)
       const isApart = kind.isApart ?? kind.isApartAt?.(wanted, path)
-      this.#ready.add(uid, volume.name, { plugin, path, isApart, measure: kind.measure === undefined ? undefined : () => kind.measure?.(wanted) ?? Promise.resolve(undefined), claim: claim === undefined ? undefined : { namespace, name: claim.name } })
+      this.#ready.add(uid, volume.name, {
+        plugin,
+        path,
+        isApart,
+        measure: kind.measure === undefined ? undefined : () => kind.measure?.(wanted) ?? Promise.resolve(undefined),
+        claim: claim === undefined ? undefined : { namespace, name: claim.name },
+        persistentName: persistent?.metadata.name,
+      })
       return path
     } finally {
       metrics.histogram(volumeSeconds).observe({ volume_plugin: plugin, operation_name: 'volume_mount', status }, (clock.bootMs() - startMs) / 1000)

@@ -55,3 +55,13 @@ export function reportingNode(name: string, report: Partial<FolderReport>, more:
   const text = folderReportText({ sizes: new Map(), deleted: [], journalSinceMs: undefined, ...report })
   return text === undefined ? node : { ...node, metadata: { ...node.metadata, annotations: { ...node.metadata.annotations, [folderReportAnnotation]: text } } }
 }
+
+/** A volume that k3s has made on `n1` for the claim of `makeClaim`, which has it here too. */
+export function importedVolume(spec: PersistentVolumeSpec = {}, annotations = {}): PersistentVolume {
+  const claimRef = { namespace: 'default', name: 'data', uid: 'c1' }
+  return makeVolume(
+    'pv',
+    { claimRef, nodeAffinity: onNode('n1'), hostPath: { path: '/storage/pv' }, ...spec },
+    { annotations: { 'pv.kubernetes.io/provisioned-by': 'rancher.io/local-path', ...annotations } },
+  )
+}

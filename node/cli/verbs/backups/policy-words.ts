@@ -57,8 +57,9 @@ export function policyLines(policy: PolicyView): readonly string[] {
     ['Next backup:', stalled ?? (isRequested ? undefined : nextAt) ?? 'now'],
   ]
   const lacks = status?.uncovered === undefined ? [] : [`These backups lack ${status.uncovered}`]
+  const skipped = (status?.skipped ?? []).map((claim) => `These backups leave out ${claim}`)
   const shown = rows.flatMap(([name, text]) => (text === undefined ? [] : [[name, text]]))
-  return [...table(shown), ...lacks, ...held.map(heldText)]
+  return [...table(shown), ...lacks, ...skipped, ...held.map(heldText)]
 }
 
 /** Whether later backups may lack something that they had, so that the data must be listed. */

@@ -27,10 +27,9 @@ function projectsApart(volumes: SavedReport['volumes']): readonly string[] {
 }
 
 /** What the backup has, and what it lacks. */
-export function describeWithVolumes(
-  { name, sizeBytes, objects, newest, volumes, lacks, uncovered, images = 0, imageLacks = [] }: SavedReport,
-  to: string,
-): readonly string[] {
+export function describeWithVolumes(report: SavedReport, to: string): readonly string[] {
+  const { name, sizeBytes, objects, newest, volumes, images = 0 } = report
+  const { lacks, uncovered, skipped = [], imageLacks = [] } = report
   const missing = [
     ...(lacks.length === 0 ? [] : [`${lacks.length} of ${volumes.length + lacks.length} volumes`]),
     ...(imageLacks.length === 0 ? [] : [imagesText(imageLacks.length)]),
@@ -41,10 +40,11 @@ export function describeWithVolumes(
     ...volumes.filter(({ isLive }) => isLive).map(({ claim }) => `  ${claim} was read live, not at one instant`),
     ...projectsApart(volumes).map((project) => `  the volumes of ${project} are not all from the same instant`),
     ...lacks.map((lack) => `  WITHOUT the data of ${lack}`),
+    ...skipped.map((claim) => `  leaves out ${claim}`),
     ...(uncovered === undefined ? [] : [`  WITHOUT ${uncovered}`]),
     ...(images === 0 ? [] : [`  with ${imagesText(images)}`]),
     ...imageLacks.map((lack) => `  WITHOUT ${lack}`),
-    ...(volumes.length + lacks.length === 0 && uncovered === undefined
+    ...(volumes.length + lacks.length + skipped.length === 0 && uncovered === undefined
       ? ['No volume is of the class local-path, so there is no data to save.']
       : []),
     missing.length === 0

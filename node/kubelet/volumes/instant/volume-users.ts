@@ -13,7 +13,7 @@ import { expecting } from '../../../platform/failures.ts'
 import { isRuntimeNotFound, runtimeError } from '../../errors.ts'
 import type { Runtime, RuntimeContainer } from '../../runtime/types.ts'
 import { containersOf, identityOf, specOf } from '../../view.ts'
-import type { ReadyVolumes } from '../ready-volumes.ts'
+import type { ReadyVolume, ReadyVolumes } from '../ready-volumes.ts'
 import { noInstant } from './errors.ts'
 import type { Freezer, RunningPod } from './freezing/freezer.ts'
 import { saidMostChars, stopsLookMs, stopsPatienceMs } from './limits.ts'
@@ -33,7 +33,7 @@ export interface UsersDeps {
 export interface OwnVolume {
   readonly name: string
   readonly folder: string
-  /** Pods mount it by its path, and not by a claim. */
+  /** It is outside the volumes directory, so Pods may also mount it by its path. */
   readonly isHostPath?: boolean
 }
 
@@ -44,13 +44,17 @@ interface User {
   readonly running: readonly RuntimeContainer[]
 }
 
+/** The path of an imported volume may lead through links, so its name counts too. */
+const isReadyAs = (ready: ReadyVolume, own: OwnVolume): boolean =>
+  ready.path === own.folder || ready.persistentName === own.name
+
 /** Whether this volume of the Pod is the one. What a new daemon has not set up again yet is known by its claim. */
 async function standsFor({ client, ready }: UsersDeps, pod: Pod, volume: Volume, own: OwnVolume): Promise<boolean> {
   const { uid, namespace } = identityOf(pod)
   const claim = claimOf(pod, volume)
   if (claim === undefined) return false
-  const path = ready().get(uid, volume.name)?.path
-  if (path !== undefined) return path === own.folder
+  const known = ready().get(uid, volume.name)
+  if (known !== undefined) return isReadyAs(known, own)
   try {
     const { spec } = await client.resource(persistentVolumeClaims).get(claim.name, namespace)
     return spec?.volumeName === own.name
@@ -61,13 +65,22 @@ async function standsFor({ client, ready }: UsersDeps, pod: Pod, volume: Volume,
 }
 
 async function usersOf(deps: UsersDeps, own: OwnVolume): Promise<readonly User[]> {
-  if (own.isHostPath === true) return hostPathUsersOf(deps, own)
+  const byClaim = await claimUsersOf(deps, own)
+  const byPath = own.isHostPath === true ? await hostPathUsersOf(deps, own) : []
+  const uids = new Set(byClaim.map(({ pod }) => pod.metadata.uid))
+  return [...byClaim, ...byPath.filter(({ pod }) => !uids.has(pod.metadata.uid))]
+}
+
+async function claimUsersOf(deps: UsersDeps, own: OwnVolume): Promise<readonly User[]> {
   const users: User[] = []
   for (const pod of await deps.pods()) {
     const { uid } = identityOf(pod)
     const volumes = specOf(pod).volumes ?? []
-    const mayBe = (volume: Volume): boolean =>
-      claimOf(pod, volume) !== undefined && (deps.ready().get(uid, volume.name)?.path ?? own.folder) === own.folder
+    const mayBe = (volume: Volume): boolean => {
+      if (claimOf(pod, volume) === undefined) return false
+      const known = deps.ready().get(uid, volume.name)
+      return known === undefined || isReadyAs(known, own)
+    }
     if (!volumes.some(mayBe)) continue
     const running = (await deps.runtime.listContainers(uid)).filter(({ state }) => state === 'running')
     const names: string[] = []

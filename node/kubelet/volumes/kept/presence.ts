@@ -48,6 +48,16 @@ export async function isFolderLost(volumesDirectory: string, volume: string, nod
   return hadFolder && !(await hasFolder(volumesDirectory, volume))
 }
 
+const importRecords = (volumesDirectory: string): string => join(`${volumesDirectory}-seen`, 'imported')
+
+/** Whether a Pod has had the imported volume with this uid. */
+export const isImportRecorded = (volumesDirectory: string, uid: string): Promise<boolean> =>
+  hasFolder(importRecords(volumesDirectory), uid)
+
+/** Records that. */
+export const recordImport = (volumesDirectory: string, uid: string): Promise<void> =>
+  write(join(importRecords(volumesDirectory), uid), {})
+
 async function recordedMount(file: string): Promise<string> {
   return (await readKept<{ readonly mount: string }>(file))?.mount ?? '/'
 }

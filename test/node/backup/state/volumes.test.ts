@@ -33,6 +33,7 @@ import type { PersistentVolume } from '../../../../node/objects/generated/core-v
 import type { OwnerReference } from '../../../../node/objects/generated/meta-v1.ts'
 import { bindCompleted, provisionedBy, selectedNode } from '../../../../node/objects/volumes/annotations.ts'
 import { ownProvisioner } from '../../../../node/objects/volumes/classes.ts'
+import { isImportedVolume, rancherProvisioner } from '../../../../node/objects/volumes/imported.ts'
 import { assignmentAnnotation } from '../../../../node/copies/model/assignment.ts'
 import { sourcesOf } from '../../../../node/copies/model/copies.ts'
 import { bucketHolder, keySecretName, keySecretType } from '../../../../node/copies/model/names.ts'
@@ -42,6 +43,7 @@ import { storedText } from '../../../../node/copies/model/stored.ts'
 import { awaitedBy, isFilledOnlyIfMissing } from '../../../../node/copies/model/restoring.ts'
 import { putJson } from '../../../../node/peer/records.ts'
 import { systemClock } from '../../../../node/platform/clock.ts'
+import { importedVolumesLevel } from '../../../../protocol/base/levels.ts'
 import { featureLevelKey } from '../../../../protocol/state/rows.ts'
 import { ApiFixture } from '../../../support/api/api-fixture.ts'
 import { bytesOf } from '../../../support/buckets/suite.ts'
@@ -96,7 +98,12 @@ class Site {
     await this.api.agreed.commit({ conditions: [], writes: [putJson(featureLevelKey, level)] })
   }
 
-  async addClaim(name: Name, machine: string, ownerReferences: readonly OwnerReference[]): Promise<void> {
+  async addClaim(
+    name: Name,
+    machine: string,
+    ownerReferences: readonly OwnerReference[],
+    provisioner = ownProvisioner,
+  ): Promise<void> {
     const { client } = this.parts
     const size = { accessModes: ['ReadWriteOnce'], storageClassName: 'local-path' }
     const {
@@ -114,7 +121,7 @@ class Site {
     await client.resource(persistentVolumes).create({
       metadata: {
         name: `pvc-${name}`,
-        annotations: { [provisionedBy]: ownProvisioner, [assignmentAnnotation]: assignment },
+        annotations: { [provisionedBy]: provisioner, [assignmentAnnotation]: assignment },
       },
       spec: {
         ...size,
@@ -337,9 +344,59 @@ describe('backup / state / volumes', () => {
       deepEqual((await source.restore(without)).notes, [])
     })
 
+    it('names it', () => deepEqual(without.skipped, ['shop/mail (it is excluded)']))
+
     it('does not refuse --replace-data, a clone or a trial start', async () => {
       const wish = { namespace: 'shop', passphrase, source: { to: place.address } }
       deepEqual(unintendedGaps(await readProject(source.parts, await place.open(without.name), wish)), [])
+    })
+  })
+
+  describe('with volumes that Shoal has not made', () => {
+    let source: Site
+    let early: Saved
+    let whole: Saved
+    before(async () => {
+      source = await Site.start('importing', 'alpha', 'beta')
+      await source.parts.client.resource(namespaces).create({ metadata: { name: 'shop' } })
+      await source.addClaim('orders', 'alpha', [], rancherProvisioner)
+      await source.addClaim('photos', 'beta', [], rancherProvisioner)
+      await source.addClaim('mail', 'beta', [], 'example.com/disks')
+      const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Mi' } } }
+      const claims = source.parts.client.resource(persistentVolumeClaims)
+      await claims.create({ metadata: { namespace: 'shop', name: 'new' }, spec })
+      await claims.create({ metadata: { namespace: 'shop', name: 'waiting' }, spec: { ...spec, volumeName: 'none' } })
+      early = await source.save()
+      await source.setLevel(importedVolumesLevel)
+      const saving = source.save()
+      for (const name of ['orders', 'photos'] as const) await source.answer(name)
+      whole = await saving
+    })
+    after(() => source.api.stop())
+
+    it('has those of k3s, and names every other claim with the reason', () => {
+      deepEqual(whole.head.volumes, { saved: 2, lacking: 0 })
+      deepEqual(whole.skipped, [
+        'shop/mail (Shoal does not manage the path /volumes: back it up with other tools)',
+        'shop/new (it has no volume yet)',
+        'shop/waiting (its PersistentVolume none is not in this cluster)',
+      ])
+    })
+
+    it('names those of k3s too while an older node would save an empty folder', () => {
+      deepEqual(early.volumes, [])
+      match(early.skipped?.join() ?? '', /shop\/orders \(volumes from k3s are saved once all nodes are upgraded/)
+    })
+
+    it('restores one to its folder if its node is there, and otherwise to a new volume', async () => {
+      await fresh.setLevel(importedVolumesLevel)
+      await fresh.restore(whole, { namespace: 'shop' })
+      const restored = (['photos', 'orders'] as const).map((name) => fresh.volumeOf(name))
+      deepEqual(restored.map(isImportedVolume), [true, false])
+      deepEqual(
+        restored.map((volume) => sourcesOf(volume)[0]?.id),
+        [snapshotOf('photos'), snapshotOf('orders')],
+      )
     })
   })
 })

@@ -61,10 +61,12 @@ describe('controllers / persistent volume / plan', () => {
     const named = makeVolume('v', { claimRef: ofClaim, capacity: { storage: '2Gi' } })
     deepEqual(planClaim(view({ claim, named })).step, { kind: 'status', status: { phase: 'Bound', accessModes: ['ReadWriteOnce'], capacity: { storage: '2Gi' } } })
     deepEqual(planClaim(view({ claim: { ...claim, status: { phase: 'Bound', accessModes: ['ReadWriteOnce'], capacity: { storage: '2Gi' } } }, named })), { tell: undefined })
-    match(told({ claim }), /^Warning ClaimLost/)
+    const wasBound = { ...claim, status: { phase: 'Bound' } }
+    match(told({ claim: wasBound }), /^Warning ClaimLost/)
     const ours = makeVolume('v', { claimRef: ofClaim, capacity: { storage: '512Mi' } }, { annotations: { 'pv.kubernetes.io/provisioned-by': 'shoal.dev/local-path' } })
     deepEqual(planClaim(view({ claim, named: ours })).step, { kind: 'grow', volume: ours, storage: '1Gi' })
-    match(told({ claim, named: makeVolume('v', { claimRef: { ...ofClaim, uid: 'other' } }) }), /^Warning ClaimMisbound/)
+    const taken = makeVolume('v', { claimRef: { ...ofClaim, uid: 'other' } })
+    match(told({ claim: wasBound, named: taken }), /^Warning ClaimMisbound/)
     equal(kindOf({ claim, named: makeVolume('v') }), 'take')
   })
 
@@ -118,5 +120,17 @@ describe('controllers / persistent volume / plan', () => {
     equal(kindOf({ claim, named: volume({ 'shoal.dev/claim-to-remake': text }) }), 'delete')
     const kept = makeClaim({ volumeName: 'v' }, { annotations: { ...bound, 'shoal.dev/abandon-volume': 'another' } })
     deepEqual(planClaim(view({ claim: kept, named: volume({ 'shoal.dev/claim-to-remake': text }) })).step, { kind: 'remember', volume: volume({ 'shoal.dev/claim-to-remake': text }), text: undefined })
+  })
+
+  it('an exported claim waits for its volume, and takes it only if that is reserved for it', () => {
+    const claim = makeClaim({ volumeName: 'v' }, { annotations: bound })
+    deepEqual(planClaim(view({ claim })), { tell: undefined })
+    const reserved = makeVolume('v', { claimRef: { namespace: 'default', name: 'data' } })
+    for (const phase of ['Pending', 'Lost'])
+      equal(kindOf({ claim: { ...claim, status: { phase } }, named: reserved }), 'take')
+    for (const claimRef of [{ namespace: 'default', name: 'other' }, { ...ofClaim, uid: 'earlier' }]) {
+      equal(kindOf({ claim, named: makeVolume('v', { claimRef }) }), undefined)
+      match(told({ claim, named: makeVolume('v', { claimRef }) }), /^Warning FailedBinding/)
+    }
   })
 })

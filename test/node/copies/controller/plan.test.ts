@@ -7,6 +7,7 @@ import { assignmentAnnotation, assignmentOf } from '../../../../node/copies/mode
 import { copyBeforeRollback, fillAnnotation } from '../../../../node/copies/api.ts'
 import { type Copy, fillingFrom } from '../../../../node/copies/model/copies.ts'
 import { bucketHolder, keySecretName } from '../../../../node/copies/model/names.ts'
+import { requesting } from '../../../../node/copies/model/requests.ts'
 import { copiedAt } from '../../../../node/objects/volumes/snapshots.ts'
 import {
   copiedVolume,
@@ -17,7 +18,7 @@ import {
   startMs,
   testKey,
 } from '../../../support/copies/fixtures.ts'
-import { makeClaim, makeNode, reportingNode } from '../../../support/volumes/volume-fixtures.ts'
+import { importedVolume, makeClaim, makeNode, reportingNode } from '../../../support/volumes/volume-fixtures.ts'
 
 describe('copies / controller / plan', () => {
   it('ends the rounds of a volume whose claim has got another, and keeps its key and its record', () => {
@@ -38,6 +39,23 @@ describe('copies / controller / plan', () => {
       copiedVolume({ annotations: { [assignmentAnnotation]: plan.annotations[assignmentAnnotation] ?? '' } }),
     )
     deepEqual([after?.key, after?.holders, after?.everyMs], [testKey, [], undefined])
+  })
+
+  it('copies an imported volume for a backup, and to no other node', () => {
+    const plan = planAssignment({
+      volume: importedVolume({}, requesting({ by: 'backup', to: bucketHolder, id: '1' })),
+      claim: makeClaim({ volumeName: 'pv' }, { annotations: { 'shoal.dev/copies': '1' } }),
+      storageClass: undefined,
+      nodes: [makeNode('n1'), makeNode('n2')],
+      load: () => 0,
+      hasBucket: true,
+      key: testKey,
+      sources: [],
+      nowMs: startMs,
+    })
+    ok(plan.kind === 'annotate')
+    const after = assignmentOf(importedVolume({}, plan.annotations))
+    deepEqual([after?.holders, after?.requests.map(({ to }) => to)], [[], [bucketHolder]])
   })
 
   it('a moved volume names the copies from before a rollback for as long as they are spared', () => {

@@ -2,7 +2,9 @@
 import { equal, match } from 'node:assert/strict'
 import { claimNotedOn } from '../../../../node/controllers/persistent-volume/volume-plan.ts'
 import { goneHome, planLoss, waitingMessage } from '../../../../node/copies/replacing/loss.ts'
-import { makeClaim, makeClass, makeNode, makeUser, makeVolume, onNode } from '../../../support/volumes/volume-fixtures.ts'
+import {
+  importedVolume, makeClaim, makeClass, makeNode, makeUser, makeVolume, onNode,
+} from '../../../support/volumes/volume-fixtures.ts'
 
 const volume = makeVolume('v', { nodeAffinity: onNode('n1'), claimRef: { namespace: 'default', name: 'data', uid: 'c1' } })
 const recreate = makeClass({ metadata: { name: 'local-path', annotations: { 'shoal.dev/on-peer-loss': 'recreate' } } })
@@ -39,5 +41,10 @@ describe('copies / loss', () => {
     equal(waitingMessage(makeUser('data'), [volume], [makeNode('n1')]), undefined)
     equal(waitingMessage(makeUser('data', 'n2'), [volume], gone), undefined)
     equal(waitingMessage({ ...makeUser('data'), status: { phase: 'Failed' } }, [volume], gone), undefined)
+  })
+
+  it('an imported volume whose node has another name here is never given up by itself', () => {
+    equal(planLoss({ claim, storageClass: recreate, nodes: [], users: [] }, importedVolume()), undefined)
+    match(waitingMessage(makeUser('data'), [importedVolume()], []) ?? '', /not in this cluster\. Join a node named n1/)
   })
 })

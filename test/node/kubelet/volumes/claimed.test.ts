@@ -12,7 +12,7 @@ import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from '../../.
 import { fillingFrom } from '../../../../node/copies/model/copies.ts'
 import { FakeApi } from '../../../support/api/fake-api.ts'
 import { makePod } from '../../../support/kubelet/pod-fixtures.ts'
-import { makeClaim, makeNode, makeVolume, onNode } from '../../../support/volumes/volume-fixtures.ts'
+import { importedVolume, makeClaim, makeNode, makeVolume, onNode } from '../../../support/volumes/volume-fixtures.ts'
 
 const volume = { name: 'v', persistentVolumeClaim: { claimName: 'data' } }
 const ofClaim = { namespace: 'default', name: 'data', uid: 'c1' }
@@ -100,5 +100,26 @@ describe('kubelet / volumes / claimed', () => {
     await rejects(place(ending, made()), /can't start pod because PVC "data" is being deleted/)
     equal(await place(ending, made(), makePod({}, {}, { phase: 'Running' })), join(folder, 'volumes', 'pv'))
     equal(existsSync(join(folder, 'volumes', 'other')), false)
+  })
+
+  it('gives no Pod an imported volume before its data is there, and creates no folder for it', async () => {
+    const path = join(folder, 'k3s')
+    const imported = importedVolume({ hostPath: { path, type: 'DirectoryOrCreate' } })
+    await rejects(place(bound(), imported), /k3s of the imported volume pv is missing on n1/)
+    equal(existsSync(path), false)
+    mkdirSync(path)
+    await rejects(place(bound(), imported), /is empty on n1.*shoal\.dev\/allow-empty=true/)
+    writeFileSync(join(path, 'rows'), 'x')
+    equal(await place(bound(), imported), path)
+    rmSync(join(path, 'rows'))
+    equal(await place(bound(), imported), path)
+    await rejects(place(bound(), importedVolume({ hostPath: { path } }, { 'shoal.dev/set-aside': '' })), /set aside/)
+  })
+
+  it('starts with an empty imported volume if that is allowed', async () => {
+    const path = join(folder, 'k3s')
+    mkdirSync(path)
+    const allowed = importedVolume({ hostPath: undefined, local: { path } }, { 'shoal.dev/allow-empty': 'true' })
+    equal(await place(bound(), allowed), path)
   })
 })

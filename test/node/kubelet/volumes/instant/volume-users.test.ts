@@ -19,6 +19,7 @@ async function isAwaited({
   isRunning = true,
   api = new FakeApi(),
   hostPath = '',
+  persistentName = '',
 }): Promise<boolean> {
   if (bound !== '') api.put('/api/v1/namespaces/default/persistentvolumeclaims', makeClaim({ volumeName: bound }))
   const { metadata, spec } = makeUser('data', 'a')
@@ -37,7 +38,7 @@ async function isAwaited({
     },
     pods: async () => [{ metadata, spec: { containers, volumes } }],
     ready: () => ({
-      get: () => (path === '' ? undefined : { path, plugin: 'local-path', claim: undefined }),
+      get: () => (path === '' ? undefined : { path, plugin: 'local-path', claim: undefined, persistentName }),
     }),
     groupOf: async () => undefined,
   }
@@ -85,5 +86,10 @@ describe('kubelet / volumes / instant / volume users', () => {
       mock.reset()
       syncBuiltinESMExports()
     }
+  })
+
+  it('waits for a Pod that has an imported volume by its claim, also through a link', async () => {
+    const pods = [{ bound: 'v' }, { path: '/link', persistentName: 'v' }, { path: '/link', persistentName: 'w' }]
+    deepEqual(await Promise.all(pods.map((pod) => isAwaited({ ...pod, hostPath: '/k3s/v' }))), [true, true, false])
   })
 })
