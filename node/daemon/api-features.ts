@@ -1,4 +1,5 @@
 // Connects Shoal's features to the API server.
+import { foreignSettings } from '../apiserver/admission/foreign-settings.ts'
 import type { ApiFeatures } from '../apiserver/features.ts'
 import { controlRoutes } from '../control/routes.ts'
 import { copySettings } from '../copies/admission/copy-settings.ts'
@@ -14,7 +15,7 @@ import { trustedProxyChecks } from '../ingress/api/trusted-proxies.ts'
 /** The `features` of `createApiServer`. */
 export const apiFeatures: ApiFeatures = {
   admission: {
-    judges: [trustedProxyChecks, siteOptionChecks, ingressWarnings, copySettings, replaceRequests],
+    judges: [trustedProxyChecks, siteOptionChecks, foreignSettings, ingressWarnings, copySettings, replaceRequests],
     mayGuestWriteVolume: isGuestsToWrite,
   },
   nodeNeedsSecret: isKeyOfOwnVolume,

@@ -8,6 +8,7 @@ import { hostClaims } from '../ingress/model/hosts/all-claims.ts'
 import { claimsOfIngress, sharedHostsAnnotation } from '../ingress/model/hosts/ingress-claims.ts'
 import { takenText } from '../ingress/model/hosts/route-claims.ts'
 import { readAnnotations } from '../ingress/model/ingress/annotations.ts'
+import { destinationOf, type DestinationWorld } from '../ingress/model/ingress/destinations.ts'
 import {
   objectionsTo,
   objectionText,
@@ -18,6 +19,7 @@ import {
 import { hostsOf, pathsOf } from '../ingress/model/ingress/rules.ts'
 import type { IngressPath } from '../ingress/model/ingress/rules.ts'
 import { classOf, isOwnIngress, ownIngressClass } from '../objects/services/ingress-class.ts'
+import { splitKey } from '../client/object-cache.ts'
 import { hasLasted, subjectOf } from './answer.ts'
 import type { Answer, Cause } from './answer.ts'
 import { backendCauses, peerReports } from './backend.ts'
@@ -26,11 +28,12 @@ import { certificateOf, standsFor } from './certificate.ts'
 import type { Certificate } from './certificate.ts'
 import { finalizerCauses } from './deletion.ts'
 import { kinds } from './kinds.ts'
+import type { Item } from './kinds.ts'
 import { longestSettlingMs } from './limits.ts'
 import { withChecks } from './network/site-checks.ts'
 import { listed } from './words.ts'
 import { ifThere, oncePerWorld } from './world.ts'
-import type { World } from './world.ts'
+import type { Found, World } from './world.ts'
 
 /** A path of a rule; the default backend is one for every host and path. */
 export interface IngressRule extends IngressPath {
@@ -183,6 +186,32 @@ function annotationCauses(ingress: Ingress, hosts: ReadonlySet<string>, world: W
   ]
 }
 
+/** What the proxy makes of a backend, if that is not simply to ask the endpoints of its Service. */
+function destinationCauses(ingress: Ingress, backend: Backend, world: World): readonly Cause[] {
+  const hidden: string[] = []
+  const read = <T extends Item>(title: string, found: Found<T>): T | undefined => {
+    if (found === 'hidden') hidden.push(title)
+    return ifThere(found)
+  }
+  const known: DestinationWorld = {
+    classes: world.list(kinds.ingressClasses) ?? [],
+    service: (key) =>
+      read(`Service ${key}`, world.get(kinds.services, splitKey(key).namespace ?? '', splitKey(key).name)),
+    namespace: (name) => read(`namespace ${name}`, world.get(kinds.namespaces, '', name)),
+  }
+  const to = destinationOf(ingress, backend, known)
+  const leads = `Requests for ${backend.requests} go to`
+  if (to === undefined) return []
+  if (hidden.length > 0)
+    return [note('not-permitted', `${leads} an ExternalName, and you may not read the ${hidden[0]}`)]
+  if (to.kind === 'closed') return [broken('backend-closed', `Requests for ${backend.requests} are refused. ${to.why}`)]
+  if (to.kind === 'host')
+    return [note('backend-external', `${leads} the ExternalName ${to.host}, port ${to.port}, which was not checked`)]
+  const { namespace = '', name = '' } = to.service.metadata
+  const isAlias = namespace !== backend.namespace || name !== backend.name
+  return isAlias ? backendCauses([{ ...backend, namespace, name, port: { number: to.port.port } }], world) : []
+}
+
 /** The certificate of one of its hosts. */
 export function ingressCertificate(ingress: Ingress, host: string, world: World): Certificate {
   const entries = (ingress.spec?.tls ?? []).filter(({ secretName = '' }) => secretName !== '')
@@ -227,6 +256,7 @@ export function ruleCauses(
     ...ofClass,
     ...ofProxy,
     ...ofResources,
+    ...(isOwn ? backends.flatMap((backend) => destinationCauses(ingress, backend, world)) : []),
     ...backendCauses(backends, world),
   ]
 }

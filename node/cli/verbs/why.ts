@@ -3,6 +3,7 @@
 import type { Finding } from '../../base/findings/finding.ts'
 import type { Client } from '../../client/client.ts'
 import { isNotFound } from '../../client/errors.ts'
+import { foreignKindNamed, foreignKindText } from '../../objects/foreign/kinds.ts'
 import { findingsOf } from '../../why/answer.ts'
 import { badArgument, requestRefused } from '../errors.ts'
 import { withClient } from '../kube-client.ts'
@@ -52,6 +53,8 @@ async function aboutObject(target: string, namespace: string): Promise<Question>
   const [first = '', second] = target.split('/')
   const [word, name] = second === undefined ? ['pod', first] : [first, second]
   const kind = kindNamed(word)
+  const foreign = foreignKindNamed(word)
+  if (foreign !== undefined) throw requestRefused.make({ message: `${target}: ${foreignKindText(foreign)}` })
   if (kind === undefined || name === '') throw badArgument.make({ argument: target, expected })
   const where = isNamespaced(kind) ? ` in the namespace ${namespace}` : ''
   const hint =

@@ -1,12 +1,22 @@
 // Tells whoever writes an Ingress or an IngressClass which annotations are not honoured, and whether routes answer 503
-// for them. It refuses nothing: a Secret may come later, and a chart must stay installable while its values are put
-// right.
-import type { Secret } from '../../objects/generated/core-v1.ts'
+// for them; and whoever writes a Service, if no Ingress may follow its external name. It refuses nothing: a Secret may
+// come later, and a chart must stay installable while its values are put right.
+import { foreignGroup } from '../../objects/foreign/kinds.ts'
+import type { Namespace, Secret, Service } from '../../objects/generated/core-v1.ts'
 import type { Ingress, IngressClass } from '../../objects/generated/networking-v1.ts'
+import { externalNameOf, externalNameRefusal } from '../model/ingress/destinations.ts'
+import { closedBackends } from '../model/ingress/faults.ts'
 import { objectionsTo, objectionText } from '../model/ingress/objections.ts'
 import { patternFaults } from '../model/ingress/pattern-faults.ts'
 import type { JsonObject } from '../../objects/json.ts'
-import { isOwnIngress, ownIngressController } from '../../objects/services/ingress-class.ts'
+import {
+  alsoServesAnnotation,
+  classOf,
+  isOwnIngress,
+  ownIngressController,
+} from '../../objects/services/ingress-class.ts'
+import { isInstalled, warnAbout } from '../../apiserver/admission/foreign-settings.ts'
+import { splitKey } from '../../client/object-cache.ts'
 import type { AdmissionPlugin, AdmissionWorld } from '../../apiserver/admission/types.ts'
 
 const group = 'networking.k8s.io'
@@ -14,16 +24,52 @@ const group = 'networking.k8s.io'
 /** What admission sees was decoded by the field table of its kind, and so has the fields of its type. */
 const asTyped = <T>(object: JsonObject): T => object as T
 
-async function ofIngress(ingress: Ingress, namespace: string, world: AdmissionWorld): Promise<readonly string[]> {
+function find<T>(world: AdmissionWorld, resource: string, namespace: string, name: string): T | undefined {
+  const found = world.find('', resource, namespace, name)
+  return found && asTyped<T>(found)
+}
+
+async function ofOwn(
+  ingress: Ingress,
+  classes: readonly IngressClass[],
+  world: AdmissionWorld,
+): Promise<readonly string[]> {
+  const secret = (name: string) => find<Secret>(world, 'secrets', ingress.metadata.namespace ?? '', name)
+  const service = (key: string) => find<Service>(world, 'services', splitKey(key).namespace ?? '', splitKey(key).name)
+  const namespace = (name: string) => find<Namespace>(world, 'namespaces', '', name)
+  const faults = [
+    ...closedBackends(ingress, { classes, service, namespace }),
+    ...(await patternFaults(ingress, classes)),
+  ]
+  return [...objectionsTo(ingress, { classes, secret }).map(objectionText), ...faults.map(({ message }) => message)]
+}
+
+/** k3s's class often comes along with exported Ingresses, and without its controller. */
+function lacksController({ spec }: IngressClass, world: AdmissionWorld): boolean {
+  const foreign = foreignGroup(spec?.controller?.split('/')[0] ?? '')
+  return foreign !== undefined && !isInstalled(foreign, world)
+}
+
+async function ofIngress(ingress: Ingress, world: AdmissionWorld): Promise<readonly string[]> {
   const classes = [...world.all(group, 'ingressclasses')].map((one) => asTyped<IngressClass>(one))
-  if (!isOwnIngress(ingress, classes)) return []
-  const secret = (name: string): Secret | undefined => {
-    const found = world.find('', 'secrets', namespace, name)
-    return found && asTyped<Secret>(found)
+  if (isOwnIngress(ingress, classes)) return ofOwn(ingress, classes, world)
+  const name = classOf(ingress)
+  if (name === undefined || classes.some((one) => one.metadata.name === name && !lacksController(one, world))) return []
+  const unserved = `No controller serves its class ${name}. To have Shoal serve it: shoal ingress --also-serve ${name}`
+  // One dry run should list all differences, so also those that would show once Shoal serves the class.
+  const adopting: IngressClass = {
+    metadata: { annotations: { [alsoServesAnnotation]: name } },
+    spec: { controller: ownIngressController },
   }
-  const placed = { ...ingress, metadata: { ...ingress.metadata, namespace } }
-  const texts = objectionsTo(placed, { classes, secret }).map(objectionText)
-  return [...texts, ...(await patternFaults(placed, classes)).map(({ message }) => message)]
+  const later = await ofOwn(ingress, [adopting], world)
+  return [unserved, ...later.map((text) => `Once Shoal serves it: ${text}`)]
+}
+
+function ofService(service: Service, world: AdmissionWorld): readonly string[] {
+  const host = externalNameOf(service)
+  if (host === undefined) return []
+  const refusal = externalNameRefusal(host, find<Namespace>(world, 'namespaces', '', service.metadata.namespace ?? ''))
+  return refusal === undefined ? [] : [refusal]
 }
 
 /** Its annotations hold for all Ingresses of the class, so they are judged as those of one that has no others. */
@@ -40,14 +86,14 @@ export const ingressWarnings: AdmissionPlugin = {
   handles: ({ operation, definition, subresource }) =>
     (operation === 'create' || operation === 'update') &&
     subresource === '' &&
-    definition.group === group &&
-    ['ingresses', 'ingressclasses'].includes(definition.resource),
-  admit: async ({ definition, object, namespace, warn }, world) => {
-    const texts =
-      definition.resource === 'ingresses'
-        ? await ofIngress(asTyped<Ingress>(object), namespace, world)
-        : ofClass(asTyped<IngressClass>(object))
-    for (const text of texts) warn(text)
+    ['/services', `${group}/ingresses`, `${group}/ingressclasses`].includes(
+      `${definition.group}/${definition.resource}`,
+    ),
+  admit: async (request, world) => {
+    const { definition, object } = request
+    if (definition.resource === 'services') warnAbout(request, ofService(asTyped<Service>(object), world))
+    else if (definition.resource === 'ingresses') warnAbout(request, await ofIngress(asTyped<Ingress>(object), world))
+    else warnAbout(request, ofClass(asTyped<IngressClass>(object)))
     return object
   },
 }

@@ -12,6 +12,7 @@ import {
 } from 'node:tls'
 import { ingressProbeAfterMs } from '../../network/limits.ts'
 import type { Backend } from '../../network/proxy/model.ts'
+import { lookupBackend } from './resolving.ts'
 import { type IngressTimes, timerMs } from './times.ts'
 import type { BackendTls, Manner, SubjectName } from './types.ts'
 
@@ -78,7 +79,7 @@ function begin(
   protocol: string | undefined,
   onread: OnReadOpts | undefined,
 ): Socket {
-  const to = { host, port, ...(onread === undefined ? {} : { onread }) }
+  const to = { host, port, lookup: lookupBackend, ...(onread === undefined ? {} : { onread }) }
   if (tls === undefined) return connect(to)
   try {
     return connectTls({ ...optionsOf(tls), ...to, ...(protocol === undefined ? {} : { ALPNProtocols: [protocol] }) })

@@ -12,13 +12,15 @@ import { GatewayObjects } from '../client/gateway-objects.ts'
 import type { Informers } from '../../client/informers.ts'
 import { Lookups } from '../../client/lookups.ts'
 import { type Change, keyOf, splitKey } from '../../client/object-cache.ts'
-import { endpointSlices, ingressClasses, ingresses, secrets, services } from '../../client/resource-types.ts'
+import {
+  endpointSlices, ingressClasses, ingresses, namespaces, secrets, services,
+} from '../../client/resource-types.ts'
 import { ranked } from '../../objects/services/announcer.ts'
 import { gatewayClasses, gateways } from '../client/resource-types.ts'
 import type { AcmeServing, AcmeWorld } from '../model/acme.ts'
 import { ownGateways } from '../model/gateway/listeners.ts'
 import type { Gateway } from '../model/gateway/types.ts'
-import type { Secret, Service } from '../../objects/generated/core-v1.ts'
+import type { Namespace, Secret, Service } from '../../objects/generated/core-v1.ts'
 import type { Ingress as IngressObject } from '../../objects/generated/networking-v1.ts'
 import { hostClaims, ownCertificates } from '../model/hosts/all-claims.ts'
 import type { HostClaims } from '../model/hosts/claims.ts'
@@ -83,6 +85,7 @@ export class Ingress {
   /** What the last table asked for. */
   readonly #services: Lookups<Service>
   readonly #secrets: Lookups<Secret>
+  readonly #namespaces: Lookups<Namespace>
   /** Only those that tables ask for are followed. */
   readonly #namedSecrets: Selection<Secret>
   readonly #surroundings: Surroundings
@@ -112,6 +115,7 @@ export class Ingress {
     this.#gatewayObjects = new GatewayObjects(deps.informers)
     this.#gathering = new Gathering(deps.clock, () => own.size + this.#gatewayObjects.routeCount, () => this.#tableIsDue())
     this.#services = new Lookups(deps.informers.of(services).cache)
+    this.#namespaces = new Lookups(deps.informers.of(namespaces).cache)
     const secretChanged = ({ object }: Change<Secret>): void => {
       if (this.#secrets.concern(keyOf(object))) this.#claimsChanged()
     }
@@ -140,6 +144,9 @@ export class Ingress {
       this.#surroundings.follow(() => this.#tellSoon()),
       informers.of(services).onChange(({ object }) => {
         if (this.#services.concern(keyOf(object))) this.#gathering.changed()
+      }),
+      informers.of(namespaces).onChange(({ object }) => {
+        if (this.#namespaces.concern(keyOf(object))) this.#gathering.changed()
       }),
       informers.of(endpointSlices).onChange(({ object, previous = object }) => this.#endpointsChanged([...serviceKeys(object), ...serviceKeys(previous)])),
       informers.of(ingresses).onChange(wishChanged),
@@ -317,8 +324,10 @@ export class Ingress {
   #table(): RouteTable {
     const { informers } = this.#deps
     this.#services.forget()
+    this.#namespaces.forget()
     if (this.#claims === undefined) this.#secrets.forget()
-    const world = { ...this.#surroundings.now(), service: this.#services.get, secret: this.#secrets.get } as const
+    const named = { service: this.#services.get, secret: this.#secrets.get, namespace: this.#namespaces.get }
+    const world = { ...this.#surroundings.now(), ...named } as const
     const all = {
       nodePorts: this.#deps.nodePorts,
       ingresses: informers.of(ingresses).cache.list(),

@@ -15,10 +15,16 @@ import { forClient } from './gateway/grpc.ts'
 import { repeatable } from './pools.ts'
 import { timerMs } from './times.ts'
 import { inTurn } from './traffic/round-robin.ts'
-import type { BackendAnswer, BackendFailure, Cancel, OwnAnswer, Target } from './types.ts'
+import type { BackendAnswer, BackendFailure, Cancel, Manner, OwnAnswer, Target } from './types.ts'
 
 /** Further 103 responses to one request are dropped: they would pile up before a client that does not read. */
 const maxHints = 16
+
+/** A request gets one more of these on each way to an external host. */
+const hopHeader = 'x-shoal-hop'
+/** A host that is the proxy itself would pass a request round until no connection is left. */
+const maxHops = 4
+const hopEdits: HeaderEdits = { set: [], add: [[hopHeader, '1']], remove: [] }
 
 /** Who is to answer a request that was admitted. */
 export interface Delivery {
@@ -79,7 +85,20 @@ const own = (status: number, why: string): OwnAnswer => ({ status, why, headers:
 export const tooLarge = (bytes: number): OwnAnswer =>
   own(413, `The body of a request may have at most ${bytes} bytes here.`)
 
-function fault(failure: BackendFailure, { service, tls }: Target): OwnAnswer {
+/** Why no backend is asked, if none is. */
+function refusalOf({ service, backends, isClosed, externalHost }: Target, headers: Fields): OwnAnswer | undefined {
+  if (isClosed === true) return own(503, 'This route is closed. `shoal why` with this URL says why.')
+  if (backends.length === 0) return own(503, `The Service ${service} has no endpoint that is ready.`)
+  if (externalHost === undefined || valuesOf(headers, hopHeader).join().split(',').length < maxHops) return undefined
+  return own(508, `The ExternalName of the Service ${service} leads back to this proxy.`)
+}
+
+const mannerOf = (target: Target): Manner =>
+  target.externalHost === undefined ? target : { ...target, edits: [...(target.edits ?? []), hopEdits] }
+
+function fault(failure: BackendFailure, { service, tls, externalHost }: Target): OwnAnswer {
+  if (failure === 'refused' && externalHost !== undefined)
+    return own(502, `The ExternalName of the Service ${service} has no allowed address, or accepts no connection.`)
   switch (failure) {
     case 'refused':
       return own(
@@ -140,12 +159,8 @@ export class Relay {
   deliver(exchange: Exchange, delivery: Delivery): void {
     const { target, order, bodyBytes = Number.POSITIVE_INFINITY } = delivery
     const isBuffered = delivery.buffersBody === true && exchange.hasBody && !target.isHttp2
-    if (target.backends.length === 0)
-      return refuse(
-        exchange,
-        own(503, `The Service ${target.service} has no endpoint that is ready.`),
-        target.answerEdits,
-      )
+    const refusal = refusalOf(target, exchange.headers)
+    if (refusal !== undefined) return refuse(exchange, refusal, target.answerEdits)
     const errand: Errand = { exchange, delivery, sent: exchange, isEnded: false }
     const isRequest = exchange.upgrade === undefined
     if (target.copies !== undefined && isRequest) errand.sent = this.#copying.begin(exchange, target.copies)
@@ -204,7 +219,7 @@ export class Relay {
     if (backend === undefined) return this.#end(errand, fault('refused', target))
     const { exchange } = errand
     let hints = 0
-    const cancel = this.#deps.ask(errand.sent, backend, target, {
+    const cancel = this.#deps.ask(errand.sent, backend, mannerOf(target), {
       hinted: (headers) => {
         const passed = without(endToEnd(headers), (name) => name === 'content-length')
         if (hints++ < maxHints) exchange.hint?.(edited(passed, target.answerEdits ?? []))

@@ -39,6 +39,8 @@ export interface Manner {
   readonly answerMs?: number
   /** The same while a request's body is on its way to it, if that is another time; 0 is for ever. */
   readonly sendMs?: number
+  /** Its name or address is one outside the cluster, and so may lead back to the proxy. */
+  readonly externalHost?: string
   /** Path and query for it, if they are not the client's. */
   readonly target?: string
   /** Changes of the request's headers on their way to it. */
@@ -53,6 +55,8 @@ export interface Target extends Manner {
   readonly portName?: string
   /** Empty: nobody serves now. */
   readonly backends: readonly Backend[]
+  /** It has no backends because it is not safe to ask the Service. */
+  readonly isClosed?: boolean
   /** Changes of the answer's headers. */
   readonly answerEdits?: readonly HeaderEdits[]
   /** These get a copy of the request. */

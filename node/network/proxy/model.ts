@@ -6,6 +6,7 @@ import type { Service, ServicePort } from '../../objects/generated/core-v1.ts'
 import type { Endpoint, EndpointSlice } from '../../objects/generated/discovery-v1.ts'
 import type { MemberView } from '../../base/views.ts'
 import { addressRange, addressText, plainAddress } from '../../objects/address-ranges.ts'
+import { unhonouredOn } from '../../objects/foreign/annotations.ts'
 import { allowsSite, siteRanges, type SiteView } from '../../objects/services/allowed-clients.ts'
 import { endpointsIn, hasOtherProxy, headlessLabel } from '../../objects/services/endpoints.ts'
 import { servesEveryPort } from '../../objects/services/every-port.ts'
@@ -199,6 +200,7 @@ export function movedServices(keys: Iterable<string>, before: ServingInput, afte
 
 /** Networks of the family that lie in no other of them, since nft takes no overlapping ones; undefined when everybody may come. */
 function sourcesOf(service: Service, family: Family, slices: readonly EndpointSlice[], view: SiteView): readonly string[] | undefined {
+  if (unhonouredOn('Service', service).some(({ closesAddress }) => closesAddress)) return []
   const hasSite = allowsSite(service.metadata)
   const texts = [...sourceRangesOf(service), ...(hasSite ? siteRanges(slices, view) : [])]
   if (texts.length === 0 && !hasSite) return undefined

@@ -45,10 +45,14 @@ export function isAdopted(ingress: Ingress, classes: readonly IngressClass[]): b
   return name !== undefined && serving !== undefined && serving.metadata.name !== name
 }
 
-/** The port of the Service that a backend names. */
+/** Whether it was written for Traefik, which k3s brings. */
+export const isForTraefik = (ingress: Ingress): boolean => classOf(ingress) === 'traefik'
+
+/** The port of the Service that a backend names. An ExternalName Service need not list its ports. */
 export function portOf(service: Service, backend: IngressServiceBackend): ServicePort | undefined {
   const { name, number } = backend.port ?? {}
-  return service.spec?.ports?.find((port) => (name !== undefined && name !== '' ? port.name === name : port.port === number))
+  const listed = service.spec?.ports?.find((port) => (name ? port.name === name : port.port === number))
+  return listed ?? (service.spec?.type === 'ExternalName' && number ? { port: number } : undefined)
 }
 
 type Wish = Pick<Ingress, 'metadata'> & { readonly spec?: object | undefined }

@@ -19,7 +19,7 @@ const grantForms: readonly RegExp[] = [
   /^folder=(\/|(\/(?!\.\.?(\/|:|$))[^/:\p{C}]+)+)(:ro)?$/u,
   /^port=([\da-fA-F.:]+:)?[1-9]\d{0,4}(\/(udp|sctp))?$/,
   /^capability=[A-Z_]+$/,
-  /^(device|nfs|volume|volume-type|network|address|host|auth-url|service-account|sysctl)=\P{C}+$/u,
+  /^(device|nfs|volume|volume-type|network|address|host|auth-url|external-name|service-account|sysctl)=\P{C}+$/u,
   /^(storage|priority|runtime|ingress)-class=[\w.-]*$/,
 ]
 

@@ -98,11 +98,16 @@ export function allocateAddress(
   const number = addressNumber(wanted)
   if (number === undefined || familyOf(wanted) !== family) return wanted
   if (!networks.some(({ first, last }) => first < number && number < last)) {
-    throw refuse(wanted, `the provided IP (${wanted}) is not in the valid range. The range of valid IPs is ${own}`)
+    const outside = `the provided IP (${wanted}) is not in the valid range. The range of valid IPs is ${own}`
+    throw refuse(wanted, wanted.startsWith('10.43.') ? `${outside}. ${fromK3s}` : outside)
   }
   if (isTaken(addressKey(wanted))) throw refuse(wanted, 'provided IP is already allocated')
   return wanted
 }
+
+const fromK3s =
+  "10.43.0.0/16 is k3s's range: remove spec.clusterIP and spec.clusterIPs from the manifest, " +
+  'or create a ServiceCIDR for that range to keep the address (docs/from-k3s.md)'
 
 const refuse = (address: string, why: string): Error =>
   allocationRefused.make({ field: 'spec.clusterIPs', value: goStrings([address]), message: `failed to allocate IP ${address}: ${why}` })

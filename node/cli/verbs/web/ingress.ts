@@ -3,8 +3,11 @@
 import { type Client, createClient } from '../../../client/client.ts'
 import { ifNotFound } from '../../../client/errors.ts'
 import { httpTransport } from '../../../client/http-transport.ts'
-import { ingressClasses, ingresses, secrets } from '../../../client/resource-types.ts'
+import { keyOf } from '../../../client/object-cache.ts'
+import { ingressClasses, ingresses, namespaces, secrets, services } from '../../../client/resource-types.ts'
 import type { Ingress, IngressClass } from '../../../objects/generated/networking-v1.ts'
+import type { DestinationWorld } from '../../../ingress/model/ingress/destinations.ts'
+import { closedBackends } from '../../../ingress/model/ingress/faults.ts'
 import { objectionsTo, objectionText, secretsOfAnnotations } from '../../../ingress/model/ingress/objections.ts'
 import { patternFaults } from '../../../ingress/model/ingress/pattern-faults.ts'
 import { hostsOf } from '../../../ingress/model/ingress/rules.ts'
@@ -43,30 +46,37 @@ interface Finding {
   readonly ignored: readonly string[]
 }
 
-async function findingOf(client: Client, ingress: Ingress, classes: readonly IngressClass[]): Promise<Finding> {
+async function findingOf(client: Client, ingress: Ingress, world: DestinationWorld): Promise<Finding> {
+  const { classes } = world
   const { namespace = '', name = '' } = ingress.metadata
   const names = secretsOfAnnotations(ingress, classes)
   const found = await Promise.all(
     names.map((secret) => client.resource(secrets).get(secret, namespace).catch(ifNotFound(undefined))),
   )
   const objections = objectionsTo(ingress, { classes, secret: (secret) => found[names.indexOf(secret)] })
-  const patterns = (await patternFaults(ingress, classes)).map(({ message }) => message)
+  const faults = [...closedBackends(ingress, world), ...(await patternFaults(ingress, classes))]
   return {
     title: `Ingress ${namespace}/${name} (${
       hostsOf(ingress)
         .filter((host) => host !== '')
         .join(', ') || 'every host'
     })`,
-    closing: [...objections.filter(({ closes }) => closes !== 'nothing').map(objectionText), ...patterns],
+    closing: [
+      ...objections.filter(({ closes }) => closes !== 'nothing').map(objectionText),
+      ...faults.map(({ message }) => message),
+    ],
     ignored: objections.filter(({ closes }) => closes === 'nothing').map(objectionText),
   }
 }
 
 async function findingsOf(client: Client, classes: readonly IngressClass[]): Promise<readonly Finding[]> {
   const { items } = await client.resource(ingresses).list()
+  const byKey = new Map((await client.resource(services).list()).items.map((one) => [keyOf(one), one]))
+  const byName = new Map((await client.resource(namespaces).list()).items.map((one) => [keyOf(one), one]))
+  const world: DestinationWorld = { classes, service: (key) => byKey.get(key), namespace: (name) => byName.get(name) }
   const findings: Finding[] = []
   for (const ingress of items)
-    if (isOwnIngress(ingress, classes)) findings.push(await findingOf(client, ingress, classes))
+    if (isOwnIngress(ingress, classes)) findings.push(await findingOf(client, ingress, world))
   return findings
 }
 

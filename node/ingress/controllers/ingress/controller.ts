@@ -5,11 +5,17 @@ import type { WorkResult } from '../../../base/work-queue.ts'
 import { referenceTo } from '../../../client/event-recorder.ts'
 import { GatewayObjects } from '../../client/gateway-objects.ts'
 import { together } from '../../../client/informer.ts'
+import { Lookups } from '../../../client/lookups.ts'
 import { keyOf } from '../../../client/object-cache.ts'
-import { ingressClasses as classType, ingresses as ingressType, nodes as nodeType, secrets as secretType, services as serviceType } from '../../../client/resource-types.ts'
+import {
+  ingressClasses as classType, ingresses as ingressType, namespaces as namespaceType, nodes as nodeType,
+  secrets as secretType, services as serviceType,
+} from '../../../client/resource-types.ts'
 import type { Ingress } from '../../../objects/generated/networking-v1.ts'
 import { hostClaims } from '../../model/hosts/all-claims.ts'
 import type { HostClaims } from '../../model/hosts/claims.ts'
+import { externalNameOf, serviceKeyOf } from '../../model/ingress/destinations.ts'
+import { closedBackends } from '../../model/ingress/faults.ts'
 import { secretsOfAnnotations } from '../../model/ingress/objections.ts'
 import { patternFaults } from '../../model/ingress/pattern-faults.ts'
 import { sameJson } from '../../../objects/pods/fnv.ts'
@@ -19,6 +25,8 @@ import { backendsOf, classFaults, ingressAddresses, type IngressFault, ingressFa
 
 const serviceIndex = 'service'
 const secretIndex = 'secret'
+/** ExternalName Services, by the Service that they name. */
+const aliasIndex = 'alias'
 
 /** The controller of Ingress status and events. Keys are Ingresses. */
 export function ingressController(deps: ControllerDeps): Controller {
@@ -27,7 +35,10 @@ export function ingressController(deps: ControllerDeps): Controller {
   const services = deps.informers.of(serviceType)
   const secrets = deps.informers.of(secretType)
   const nodes = deps.informers.of(nodeType)
+  const namespaces = deps.informers.of(namespaceType)
+  const usedNamespaces = new Lookups(namespaces.cache)
   const gatewayObjects = new GatewayObjects(deps.informers)
+  services.addIndex(aliasIndex, (service) => [serviceKeyOf(externalNameOf(service) ?? '') ?? []].flat())
   ingresses.addIndex(serviceIndex, (ingress) => backendsOf(ingress).map(({ service }) => `${ingress.metadata.namespace}/${service?.name}`))
   ingresses.addIndex(secretIndex, (ingress) => {
     const names = [...(ingress.spec?.tls ?? []).map(({ secretName }) => secretName), ...secretsOfAnnotations(ingress, [])]
@@ -66,6 +77,9 @@ export function ingressController(deps: ControllerDeps): Controller {
     tell(key, ingress, [
       ...takenHosts(ingress, claimsNow(), classes.cache.list()),
       ...ingressFaults(ingress, (name) => services.cache.get(`${namespace}/${name}`), (name) => secrets.cache.get(`${namespace}/${name}`), classes.cache.list()),
+      ...closedBackends(ingress, {
+        classes: classes.cache.list(), service: (named) => services.cache.get(named), namespace: usedNamespaces.get,
+      }),
       ...await patternFaults(ingress, classes.cache.list()),
     ])
     const addresses = ingressAddresses(nodes.cache.list())
@@ -94,7 +108,13 @@ export function ingressController(deps: ControllerDeps): Controller {
       nodes.onChange(({ kind, object, previous }) => {
         if (kind === 'deleted' || !sameJson(ingressAddresses([object]), previous === undefined ? [] : ingressAddresses([previous]))) all()
       }),
-      services.onChange(({ object }) => naming(serviceIndex, keyOf(object))),
+      services.onChange(({ object }) => {
+        const aliases = services.cache.byIndex(aliasIndex, keyOf(object))
+        for (const one of [object, ...aliases]) naming(serviceIndex, keyOf(one))
+      }),
+      namespaces.onChange(({ object }) => {
+        if (usedNamespaces.concern(keyOf(object))) all()
+      }),
       secrets.onChange(({ object }) => naming(secretIndex, keyOf(object))),
     )
   }

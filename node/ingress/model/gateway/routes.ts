@@ -2,6 +2,7 @@
 // proxy makes its table of this, and the controller the route's status. The rules of all kinds of routes are seen as
 // those of an HTTPRoute. Pure.
 // Source: Gateway API reference, the kinds of routes, and RouteStatus' reasons.
+import { routesClosedBy } from '../../../objects/foreign/annotations.ts'
 import type { Service, ServicePort } from '../../../objects/generated/core-v1.ts'
 import type { Labels } from '../../../objects/selector.ts'
 import { commonHosts, overlap } from './hostnames.ts'
@@ -117,7 +118,8 @@ const servedFilters: ReadonlySet<string> = new Set([
   'RequestMirror',
 ])
 
-function backendOf(from: Referrer, reference: HttpBackend, world: RouteWorld): BackendView {
+/** `closed` is what closes the whole route. */
+function backendOf(from: Referrer, reference: HttpBackend, world: RouteWorld, closed?: Fault): BackendView {
   const key = keyOfReference(from, reference)
   const wrong = (reason: string, message: string): BackendView => ({
     reference,
@@ -125,6 +127,7 @@ function backendOf(from: Referrer, reference: HttpBackend, world: RouteWorld): B
     port: undefined,
     fault: { reason, message },
   })
+  if (closed !== undefined) return wrong(closed.reason, closed.message)
   if ((reference.group ?? '') !== '' || (reference.kind ?? 'Service') !== 'Service')
     return wrong('InvalidKind', `A backend is a ${reference.kind}. Name a Service.`)
   if (!isGranted(from, { ...reference, kind: 'Service' }, world.grants))
@@ -132,6 +135,11 @@ function backendOf(from: Referrer, reference: HttpBackend, world: RouteWorld): B
   const outcome = from.kind === 'HTTPRoute' ? 'its requests are answered 500' : 'what is meant for it is refused'
   const service = world.service(key)
   if (service === undefined) return wrong('BackendNotFound', `There is no Service ${key}: ${outcome}.`)
+  const guard = routesClosedBy('Service', service)
+  if (guard !== undefined) return wrong('RefNotPermitted', guard)
+  // Gateway API reference, BackendObjectReference: these should not be supported.
+  if (service.spec?.type === 'ExternalName')
+    return wrong('InvalidKind', `The Service ${key} is an ExternalName: ${outcome}. Use an Ingress for it.`)
   const ports = service.spec?.ports?.filter((one) => one.port === reference.port) ?? []
   if (ports.length === 0)
     return wrong('BackendNotFound', `The Service ${key} has no port ${reference.port}: ${outcome}.`)
@@ -241,13 +249,24 @@ function parentOf(
   return { reference, isDedicated, refused: undefined, attachments }
 }
 
+/** An annotation that protects and is not honoured closes a route, also if it is on a parent. */
+function closedFor(route: AnyRoute, parents: readonly ParentView[]): Fault | undefined {
+  const ofParents = parents
+    .flatMap(({ attachments }) => attachments)
+    .flatMap(({ at }) => [routesClosedBy('Gateway', at.gateway), at.set && routesClosedBy('ListenerSet', at.set)])
+  const message = routesClosedBy(kindOf(route), route) ?? ofParents.find((text) => text !== undefined)
+  return message === undefined ? undefined : { reason: 'UnsupportedValue', message }
+}
+
 /** All that is decided about a route by itself; parents that are not the cluster's own are left out. */
 export function viewRoute<Route extends AnyRoute>(route: Route, world: RouteWorld): RouteView<Route> {
   const from = { kind: kindOf(route), namespace: route.metadata.namespace ?? '' }
+  const parents = (route.spec.parentRefs ?? []).flatMap((reference) => parentOf(route, from, reference, world) ?? [])
+  const closed = closedFor(route, parents)
   const rules = rulesOf(route).map((rule): RuleView => ({
     rule,
-    dropped: droppedFor(rule, world),
-    backends: (rule.backendRefs ?? []).map((reference) => backendOf(from, reference, world)),
+    dropped: closed ?? droppedFor(rule, world),
+    backends: (rule.backendRefs ?? []).map((reference) => backendOf(from, reference, world, closed)),
     mirrors: new Map(
       filtersOf(rule).flatMap((filter) =>
         filter.requestMirror === undefined
@@ -257,7 +276,6 @@ export function viewRoute<Route extends AnyRoute>(route: Route, world: RouteWorl
     ),
   }))
   const refused = rules.every(({ dropped }) => dropped !== undefined) ? rules[0]?.dropped : undefined
-  const parents = (route.spec.parentRefs ?? []).flatMap((reference) => parentOf(route, from, reference, world) ?? [])
   return { route, rules, parents: parents.map((one) => ({ ...one, refused: one.refused ?? refused })) }
 }
 

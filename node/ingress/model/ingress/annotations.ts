@@ -2,7 +2,12 @@
 // controller, the proxy and the command all ask here, so a warning says what the proxy does. Source: ingress-nginx
 // documentation, "Annotations".
 import type { Ingress, IngressClass } from '../../../objects/generated/networking-v1.ts'
-import { isAdopted, servingClass, usualTimeoutAnnotation } from '../../../objects/services/ingress-class.ts'
+import {
+  isAdopted,
+  isForTraefik,
+  servingClass,
+  usualTimeoutAnnotation,
+} from '../../../objects/services/ingress-class.ts'
 import { location, ownSecret, readBasicAuth, readExternalAuth, readLimits } from './guards.ts'
 import { middlewaresAnnotation, middlewaresFormat } from './middlewares.ts'
 import type {
@@ -181,6 +186,7 @@ function readSettings(values: Values, namespace: string): IngressSettings {
     redirectsWww: values.optional('from-to-www-redirect', flag),
     usesPatterns: values.guarding('use-regex', flag),
     isPassthrough: values.guarding('ssl-passthrough', flag),
+    isPlain: protocol === 'HTTP' || protocol === 'GRPC' || undefined,
     isGrpc: protocol === 'GRPC' || protocol === 'GRPCS',
     encryption: protocol === 'HTTPS' || protocol === 'GRPCS' ? readEncryption(values, namespace) : undefined,
     connectMs: millisecondsOf(values.optional('proxy-connect-timeout', seconds) || undefined),
@@ -211,11 +217,13 @@ function readCanary(values: Values): Canary {
 }
 
 /** What ingress-nginx does unless it is told otherwise, for the Ingresses of a class that Shoal has taken over. */
-const adoptedDefaults: Annotations = {
+const adoptedDefaults = (ingress: Ingress): Annotations => ({
   [`${nginxPrefix}ssl-redirect`]: 'true',
-  [`${nginxPrefix}proxy-body-size`]: '1m',
-  [`${nginxPrefix}proxy-request-buffering`]: 'on',
-}
+  // Traefik neither limits nor buffers uploads.
+  ...(isForTraefik(ingress)
+    ? {}
+    : { [`${nginxPrefix}proxy-body-size`]: '1m', [`${nginxPrefix}proxy-request-buffering`]: 'on' }),
+})
 
 /** Whether an Ingress sets an annotation of its class aside by one of another name. */
 function isSetAside(name: string, own: Values): boolean {
@@ -230,11 +238,11 @@ function isSetAside(name: string, own: Values): boolean {
  */
 function defaultsOf(ingress: Ingress, classes: readonly IngressClass[]): Annotations {
   const own = new Values(ingress.metadata.annotations ?? {})
-  const holds = (key: string): boolean => key.startsWith(nginxPrefix) && !isSetAside(key.slice(nginxPrefix.length), own)
+  const holds = (key: string): boolean => isForProxies(key) && !isSetAside(key.replace(nginxPrefix, ''), own)
   const ofClass = Object.entries(servingClass(ingress, classes)?.metadata.annotations ?? {}).filter(([key]) =>
     holds(key),
   )
-  return { ...(isAdopted(ingress, classes) ? adoptedDefaults : {}), ...Object.fromEntries(ofClass) }
+  return { ...(isAdopted(ingress, classes) ? adoptedDefaults(ingress) : {}), ...Object.fromEntries(ofClass) }
 }
 
 function read(ingress: Ingress, classes: readonly IngressClass[]): Reading {

@@ -2,6 +2,7 @@
 import type { Secret, Service } from '../../../objects/generated/core-v1.ts'
 import type { Ingress, IngressBackend, IngressClass } from '../../../objects/generated/networking-v1.ts'
 import { classOf, ownIngressClass, portOf } from '../../../objects/services/ingress-class.ts'
+import { destinationOf, type DestinationWorld } from './destinations.ts'
 import { objectionsTo, objectionText } from './objections.ts'
 
 /** Something that a person must put right. */
@@ -19,6 +20,13 @@ export function backendsOf(ingress: Ingress): readonly IngressBackend[] {
     ...(rules ?? []).flatMap((rule) => (rule.http?.paths ?? []).map((path) => path.backend)),
     ...(defaultBackend === undefined ? [] : [defaultBackend]),
   ]
+}
+
+/** Why routes to some of its backends are closed, each reason once. */
+export function closedBackends(ingress: Ingress, world: DestinationWorld): readonly IngressFault[] {
+  const all = backendsOf(ingress).map(({ service }) => service && destinationOf(ingress, service, world))
+  const reasons = all.flatMap((destination) => (destination?.kind === 'closed' ? [destination.why] : []))
+  return [...new Set(reasons)].map((message) => ({ reason: 'RouteClosed', message }))
 }
 
 /**

@@ -173,6 +173,8 @@ export interface IngressSettings {
   readonly hasTextPrefixes?: boolean | undefined
   readonly usesPatterns?: boolean | undefined
   readonly isPassthrough?: boolean | undefined
+  /** It asks for no TLS to its backends, whatever their Services say. */
+  readonly isPlain?: boolean | undefined
   readonly isGrpc?: boolean | undefined
   readonly encryption?: BackendEncryption | undefined
   readonly connectMs?: number | undefined

@@ -1,20 +1,19 @@
 // External authentication: asks a server about a request, with its headers and without its body. Sources: nginx
 // documentation, ngx_http_auth_request_module; ingress-nginx documentation, "External Authentication".
-import { lookup } from 'node:dns/promises'
 import { PassThrough, Writable } from 'node:stream'
 import { unroutedRanges } from '../../../../protocol/base/address-ranges.ts'
 import { addressRange } from '../../../objects/address-ranges.ts'
 import { expanded, type RequestFacts } from '../../model/ingress/variables.ts'
-import { ingressAuthAnswerMs, ingressRemembered, ingressResolvedMs } from '../../../network/limits.ts'
+import { ingressAuthAnswerMs } from '../../../network/limits.ts'
 import type { Backend } from '../../../network/proxy/model.ts'
 import type { Ask } from '../copying.ts'
 import { isAmong } from '../doors/clients.ts'
 import type { Exchange, Sent } from '../exchange.ts'
 import { valuesOf, without } from '../forwarding.ts'
+import { addressesOf } from '../resolving.ts'
 import { inTurn } from '../traffic/round-robin.ts'
 import type { BackendAnswer, BackendFailure, BackendTls, Manner, Target } from '../types.ts'
 import type { AuthServer } from './policy.ts'
-import { Recent } from './recent.ts'
 
 /** What the server said. */
 export interface AuthAnswer extends Pick<BackendAnswer, 'status' | 'headers'> {
@@ -78,9 +77,6 @@ function mannerOf(server: AuthServer, facts: RequestFacts, tls: BackendTls | und
 export class AuthServers {
   readonly #ask: Ask
   readonly #ownPorts: () => ReadonlySet<number>
-  readonly #resolved = new Recent<{ readonly untilMs: number; readonly addresses: Promise<readonly string[]> }>(
-    ingressRemembered,
-  )
   readonly #tls = new WeakMap<AuthServer, BackendTls>()
 
   constructor(ask: Ask, ownPorts: () => ReadonlySet<number>) {
@@ -149,18 +145,8 @@ export class AuthServers {
   }
 
   async #resolve({ host, port }: AuthServer): Promise<readonly Backend[]> {
-    let known = this.#resolved.get(host)
-    if (known === undefined || known.untilMs < performance.now()) {
-      // A name that cannot be resolved has no server, and the client is told that.
-      const addresses = lookup(host.replace(/^\[|\]$/g, ''), { all: true }).then(
-        (all) => all.map(({ address }) => address),
-        () => [],
-      )
-      known = { untilMs: performance.now() + ingressResolvedMs, addresses }
-      this.#resolved.set(host, known)
-    }
-    return (await known.addresses)
-      .map((address) => ({ address, port }))
+    return (await addressesOf(host.replace(/^\[|\]$/g, '')))
+      .map(({ address }) => ({ address, port }))
       .filter((backend) => mayBeAsked(backend, this.#ownPorts()))
   }
 }

@@ -1,9 +1,10 @@
 // Makes the routes of one Ingress out of its rules and annotations, with the Secrets and Services that these name.
 // Pure.
-import type { Secret, Service } from '../../../objects/generated/core-v1.ts'
-import type { Ingress, IngressBackend, IngressClass } from '../../../objects/generated/networking-v1.ts'
+import type { Secret } from '../../../objects/generated/core-v1.ts'
+import type { Ingress, IngressBackend } from '../../../objects/generated/networking-v1.ts'
 import { patternsFor } from '../../model/hosts/claims.ts'
 import { readAnnotations } from '../../model/ingress/annotations.ts'
+import { destinationOf, type DestinationWorld, serviceKeyOf } from '../../model/ingress/destinations.ts'
 import { textIn, usersIn } from '../../model/ingress/htpasswd.ts'
 import { objectionsTo } from '../../model/ingress/objections.ts'
 import { hostsOf, type IngressPath, pathsOf } from '../../model/ingress/rules.ts'
@@ -11,7 +12,6 @@ import type { BackendEncryption, ExternalAuth, IngressSettings, Objection } from
 import { seconds } from '../../model/ingress/values.ts'
 import {
   answerTimeoutAnnotation,
-  portOf,
   servingClass,
   usualTimeoutAnnotation,
 } from '../../../objects/services/ingress-class.ts'
@@ -23,14 +23,15 @@ import type { BackendTls, Target } from '../types.ts'
 import type { Policy } from './policy.ts'
 
 /** What the routes of an Ingress are made of besides itself. */
-export interface RouteWorld extends ServingInput {
-  readonly classes: readonly IngressClass[]
+export interface RouteWorld extends ServingInput, DestinationWorld {
   /** By `namespace/name`. */
-  readonly service: (key: string) => Service | undefined
   readonly secret: (key: string) => Secret | undefined
   /** Hosts that have a certificate by ACME, and those that wait for one. */
   readonly acme?: { readonly secured: ReadonlySet<string>; readonly pending: ReadonlySet<string> }
 }
+
+/** As with `backend-protocol: HTTPS` alone. */
+const unverified: BackendEncryption = { secret: undefined, verifies: false, name: undefined, sendsName: false }
 
 /** An Ingress with its annotations read. */
 export class IngressRoutes {
@@ -62,11 +63,19 @@ export class IngressRoutes {
   /** The Service of a backend as it is. */
   serviceOf({ service: named }: IngressBackend): Target {
     const key = `${this.namespace}/${named?.name ?? ''}`
-    const service = this.#world.service(key)
-    const port = service === undefined || named === undefined ? undefined : portOf(service, named)
-    return service === undefined || port === undefined
-      ? { service: key, isHttp2: false, backends: [] }
-      : targetOf(service, port, this.#world)
+    const to = named && destinationOf(this.ingress, named, this.#world)
+    // A target without the name of a port keeps its backends when endpoints change.
+    const empty: Target = { service: key, isHttp2: false, backends: [] }
+    if (to === undefined) return empty
+    if (to.kind === 'closed') return { ...empty, isClosed: true }
+    const target: Target =
+      to.kind === 'host'
+        ? { ...empty, externalHost: to.host.replace(/\.$/, ''), backends: [{ address: to.host, port: to.port }] }
+        : targetOf(to.service, to.port, this.#world)
+    const { isPassthrough, isPlain } = this.settings
+    if (isPassthrough === true || isPlain === true) return target
+    if (to.scheme === 'https') return { ...target, tls: this.#tlsOf(unverified, target) }
+    return to.scheme === 'h2c' ? { ...target, isHttp2: true } : target
   }
 
   /** A Service as this Ingress asks it. */
@@ -76,7 +85,7 @@ export class IngressRoutes {
     return {
       ...target,
       ...(isGrpc === true ? { isHttp2: true } : {}),
-      ...(encryption === undefined ? {} : { tls: this.#tlsOf(encryption, target.service) }),
+      ...(encryption === undefined ? {} : { tls: this.#tlsOf(encryption, target) }),
       ...(answerMs === undefined ? {} : { answerMs }),
       ...(connectMs === undefined ? {} : { connectMs }),
       ...(sendMs === undefined ? {} : { sendMs }),
@@ -154,13 +163,14 @@ export class IngressRoutes {
     return stated === 0 ? undefined : stated * 1_000
   }
 
-  #tlsOf({ secret: secretName, verifies, name: given, sendsName }: BackendEncryption, service: string): BackendTls {
+  #tlsOf({ secret: secretName, verifies, name: given, sendsName }: BackendEncryption, target: Target): BackendTls {
+    const { service, externalHost } = target
     const secret = this.#secret(secretName)
-    const name = given ?? `${service.split('/').reverse().join('.')}.svc`
+    const name = given ?? externalHost ?? `${service.split('/').reverse().join('.')}.svc`
     const client = pairOf(secret)
     const authorities = secret === undefined ? {} : { authorities: textIn(secret, 'ca.crt') }
     return {
-      ...(sendsName ? { serverName: name } : {}),
+      ...(sendsName || externalHost !== undefined ? { serverName: name } : {}),
       ...(verifies ? { trust: { ...authorities, names: [{ kind: 'dns', value: name }] } } : {}),
       ...(client.certificate === '' || client.key === '' ? {} : { client }),
     }
@@ -180,9 +190,8 @@ export class IngressRoutes {
   /** Peers do not ask the cluster's DNS, so the name of a Service leads to its endpoints here. */
   #externalOf(auth: ExternalAuth, ruleHost: string): Policy['external'] {
     const server = { ...auth, host: auth.host ?? ruleHost }
-    const [, name, namespace] = /^([\w-]+)\.([\w-]+)\.svc(?:\.cluster\.local\.?)?$/.exec(server.host) ?? []
-    if (name === undefined) return { server, target: undefined }
-    const key = `${namespace}/${name}`
+    const key = serviceKeyOf(server.host)
+    if (key === undefined) return { server, target: undefined }
     const service = this.#world.service(key)
     const listed = service?.spec?.ports?.find((one) => one.port === server.port)
     const isUnlistedPort = listed === undefined && service !== undefined && servesEveryPort(service)

@@ -92,6 +92,23 @@ describe('cli / why / sites', function () {
     await says('ing/guard', /^The annotation \S+auth-secret names the Secret users, which does not exist\. .*503/)
   })
 
+  it('an Ingress to a guarded Service or to an external name, and a kind of k3s', async () => {
+    const named = (name: string, to: string, annotations = ''): string =>
+      `---\n{apiVersion: v1, kind: Service, metadata: {name: ${name}, annotations: {${annotations}}}, ` +
+      `spec: {type: ExternalName, externalName: ${to}}}\n${ingress(name, `${name}.example.test`, name)}`
+    const guard = 'traefik.ingress.kubernetes.io/service.middlewares: password@file'
+    await cluster.fill('home', named('nas', 'nas.lan') + named('local', 'localhost') + named('admin', 'nas.lan', guard))
+    await cluster.apply('home', named('alias', 'sick.shop.svc.cluster.local'))
+    const inHome = (target: string, wanted: RegExp): Promise<string> => cluster.says([target, '-n', 'home'], wanted)
+    await inHome('ing/nas', /^It serves nas\.example\.test.*\n.*ExternalName nas\.lan, port 80, which was not checked/)
+    await inHome('ing/local', /^Requests for local\.example\.test\/ are refused\. .*loopback/)
+    await inHome('ing/admin', /^Requests for admin\.example\.test\/ are refused\. .*service\.middlewares/)
+    await inHome('ing/alias', /^Requests for alias\.example\.test\/ go to the Service sick/)
+    await inHome('helmchart/grafana', /helm upgrade --install/)
+    for (const name of ['nas', 'local', 'admin', 'alias'])
+      await cluster.api.http('DELETE', `/apis/networking.k8s.io/v1/namespaces/home/ingresses/${name}`)
+  })
+
   it('a certificate that is missing, has expired or is for another name', async () => {
     await cluster.tlsSecret('shop', 'old', await cluster.certificate('old.example.test', 31))
     await cluster.tlsSecret('shop', 'soon', await cluster.certificate('*.example.test', 29))

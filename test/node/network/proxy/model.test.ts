@@ -201,3 +201,19 @@ describe('network / proxy / model', () => {
     }
   })
 })
+
+describe('network / proxy / model / annotations that are not honoured', () => {
+  it('closes the address of a load balancer for one that limits its clients, and not its cluster IP', () => {
+    const sources = (annotations: Record<string, string>): readonly unknown[] => {
+      const balanced: Service = {
+        metadata: { ...service.metadata, annotations },
+        spec: { clusterIP: '10.96.0.80', ports: [{ name: 'http', port: 80 }], type: 'LoadBalancer' },
+        status: { loadBalancer: { ingress: [{ ip: '198.51.100.1' }] } },
+      }
+      return proxyModel(input({ services: [balanced] })).map((rule) => rule.sources)
+    }
+    deepEqual(sources({ 'nginx.ingress.kubernetes.io/whitelist-source-range': '10.0.0.0/8' }), [undefined, []])
+    deepEqual(sources({ 'kube-vip.io/serviceInterface': 'wg0' }), [undefined, []])
+    deepEqual(sources({ 'kube-vip.io/serviceInterface': 'auto' }), [undefined, undefined])
+  })
+})

@@ -81,7 +81,7 @@ describe('cli / verbs / web / ingress', function () {
     }
   })
 
-  it('a write warns of what closes and of what has no effect, but not for the Ingress of another proxy', async () => {
+  it('a write warns of what closes and of what has no effect, also for a class that nobody serves', async () => {
     match(
       await create('admin', { 'auth-type': 'basic', 'auth-secret': 'admins' }),
       /Secret admins, which does not exist.*503/,
@@ -94,13 +94,8 @@ describe('cli / verbs / web / ingress', function () {
       await create('ahead', { 'use-regex': 'true' }, { path: '/€/(?!x)', pathType: 'ImplementationSpecific' }),
       /no regular expression of RE2/,
     )
-    deepEqual(
-      [
-        await create('fine', { 'rewrite-target': '/x' }),
-        await create('old', { 'server-snippet': 'x' }, { className: 'nginx' }),
-      ],
-      ['', ''],
-    )
+    equal(await create('fine', { 'rewrite-target': '/x' }), '')
+    match(await create('old', { 'server-snippet': 'x' }, { className: 'nginx' }), /--also-serve nginx.*server-snippet/)
   })
 
   it('names them, and what taking over a class would close', async () => {

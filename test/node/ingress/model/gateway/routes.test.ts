@@ -145,7 +145,13 @@ describe('ingress / model / gateway / listeners', () => {
 
 describe('ingress / model / gateway / routes', () => {
   const service = { metadata: { name: 'web', namespace: 'default' }, spec: { ports: [{ port: 80 }] } }
-  const services: { readonly [key: string]: object } = { 'default/web': service, 'far/web': service }
+  const annotations = { 'traefik.ingress.kubernetes.io/service.middlewares': 'password@file' }
+  const services: { readonly [key: string]: object } = {
+    'default/web': service,
+    'far/web': service,
+    'default/guarded': { ...service, metadata: { ...service.metadata, annotations } },
+    'default/nas': { ...service, spec: { ...service.spec, type: 'ExternalName' } },
+  }
   const labels: { readonly [name: string]: { readonly [key: string]: string } } = { far: { team: 'a' } }
   const gateways = [
     gateway([
@@ -175,6 +181,36 @@ describe('ingress / model / gateway / routes', () => {
     view({ rules }, 'default', grants).rules.flatMap((rule) =>
       rule.backends.map(({ fault, port }) => fault?.reason ?? port?.port),
     )
+
+  it('refuses a Service with a guard that is not honoured, and an ExternalName', () => {
+    const backendRefs = ['web', 'guarded', 'nas'].map((name) => ({ name, port: 80 }))
+    deepEqual(backends([{ backendRefs }]), [80, 'RefNotPermitted', 'InvalidKind'])
+  })
+
+  it('closes a route for such a guard on it or on its Gateway', () => {
+    const faults = (ofRoute: typeof annotations | undefined, ofGateway: typeof annotations | undefined) => {
+      const own = gateway([http()])
+      const guarded = { ...own, metadata: { ...own.metadata, annotations: ofGateway } }
+      const spec = { parentRefs: [{ name: 'web' }], rules: [{ backendRefs: [{ name: 'web', port: 80 }] }] }
+      const {
+        parents: [parent],
+        rules: [rule],
+      } = viewRoute(
+        { metadata: { name: 'r', namespace: 'default', annotations: ofRoute }, spec },
+        {
+          listeners: viewListeners({ classes, gateways: [guarded], grants: [], secret }),
+          grants: [],
+          labelsOfNamespace: () => undefined,
+          service: () => service,
+          isPattern: () => true,
+        },
+      )
+      return [parent?.refused?.message.split(':')[0], rule?.backends[0]?.port?.port]
+    }
+    deepEqual(faults(undefined, undefined), [undefined, 80])
+    deepEqual(faults(annotations, undefined), ['HTTPRoute default/r', undefined])
+    deepEqual(faults(undefined, annotations), ['Gateway default/web', undefined])
+  })
 
   const parents: readonly (readonly [
     what: string,

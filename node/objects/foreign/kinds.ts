@@ -1,0 +1,63 @@
+// The custom resources of k3s and of the programs that often come with it, and what takes their place. Shoal stores
+// them once their definitions are installed, but only their own controllers act on them. Pure.
+
+/** Kinds that one program acts on. */
+export interface ForeignKinds {
+  readonly groups: readonly string[]
+  /** Those that people ask about, in lower case. */
+  readonly kinds: readonly string[]
+  readonly controller: string
+  /** Fits the names of its images. */
+  readonly image: RegExp
+  readonly instead: string
+}
+
+/** Traefik also serves the Ingresses of its class. */
+export const traefikKinds: ForeignKinds = {
+  groups: ['traefik.io', 'traefik.containo.us'],
+  kinds: ['ingressroute', 'ingressroutetcp', 'ingressrouteudp', 'middleware', 'middlewaretcp', 'traefikservice'],
+  controller: 'Traefik',
+  image: /(^|[/-])traefik([:@]|$)/,
+  instead:
+    'Replace an IngressRoute with an Ingress or HTTPRoute, one for TCP or UDP with a TCPRoute, UDPRoute or ' +
+    'LoadBalancer Service, and a Middleware with Ingress annotations. Or install Traefik',
+}
+
+const all: readonly ForeignKinds[] = [
+  traefikKinds,
+  {
+    groups: ['helm.cattle.io'],
+    kinds: ['helmchart', 'helmchartconfig'],
+    controller: "k3s's Helm controller",
+    image: /rancher\/helm-controller/,
+    instead: 'Install the chart with `helm upgrade --install`, with valuesContent as its values file',
+  },
+  {
+    groups: ['k3s.cattle.io'],
+    kinds: ['addon'],
+    controller: 'k3s',
+    image: /rancher\/k3s/,
+    instead: 'Apply the manifests of an Addon with `kubectl apply`, and replace etcd snapshots with `shoal backup`',
+  },
+  {
+    groups: ['metallb.io'],
+    kinds: ['ipaddresspool', 'l2advertisement'],
+    controller: 'MetalLB',
+    image: /metallb[/-]controller/,
+    instead: 'Create an AddressPool with the same name and addresses. Shoal announces them by ARP and NDP, not by BGP',
+  },
+]
+
+/** Those of an API group. */
+export const foreignGroup = (group: string): ForeignKinds | undefined =>
+  all.find(({ groups }) => groups.includes(group))
+
+/** Those that a word means, as kubectl takes it: `IngressRoute`, `helmcharts.helm.cattle.io`. */
+export function foreignKindNamed(word: string): ForeignKinds | undefined {
+  const [name = ''] = word.toLowerCase().split('.')
+  return all.find(({ kinds }) => kinds.some((kind) => name === kind || name === `${kind}s`))
+}
+
+/** What people are told of such a kind. */
+export const foreignKindText = ({ controller, instead }: ForeignKinds): string =>
+  `Only ${controller} acts on this kind, and Shoal does not include it. ${instead} (docs/from-k3s.md).`
