@@ -194,6 +194,7 @@ export const areas: readonly Area[] = [
       'node/ingress/proxy/doors/clients.ts',
       'node/ingress/proxy/annotated/policies.ts isClosed policyOf',
       'node/ingress/model/ingress/{guards,htpasswd,unhonoured}.ts',
+      'node/objects/foreign/annotations.ts isOf mayProtect',
       'node/ingress/model/ingress/objections.ts toPasswords toAuthorities objectionsTo',
       'node/ingress/model/ingress/paths.ts respelled withoutDots readTarget',
       'node/ingress/model/ingress/trusted-proxies.ts trustedProxies',
