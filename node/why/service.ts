@@ -6,9 +6,11 @@ import type { EndpointSlice } from '../objects/generated/discovery-v1.ts'
 import { containsLabels } from '../objects/pods/label-match.ts'
 import { isPodActive, isPodReady } from '../objects/pods/lifecycle.ts'
 import { isOfProject } from '../objects/pods/projects.ts'
+import { requestsOf } from '../objects/services/address-requests.ts'
 import { endpointsIn, hasOtherProxy, serviceNameLabel } from '../objects/services/endpoints.ts'
 import { servesEveryPort } from '../objects/services/every-port.ts'
-import { isOnPeers } from '../objects/services/on-peers.ts'
+import { addressesOf, ownAddressesOf } from '../objects/services/load-balancer.ts'
+import { isOnPeers, onPeersAdvice } from '../objects/services/on-peers.ts'
 import { hasLasted, isWell, leadingTo, subjectOf } from './answer.ts'
 import type { Answer, Cause } from './answer.ts'
 import { finalizerCauses } from './deletion.ts'
@@ -54,8 +56,11 @@ function readyEndpoints(slices: readonly EndpointSlice[], port: ServicePort | un
 function addressCauses(service: Service, world: World): readonly Cause[] {
   const { metadata, spec, status } = service
   if (isOnPeers(service)) return takenPortCauses(service, world)
-  if (spec?.type !== 'LoadBalancer' || (status?.loadBalancer?.ingress ?? []).length > 0) return []
-  const what = 'It has no external address'
+  const hasNone = (status?.loadBalancer?.ingress ?? []).length === 0
+  const asked = requestsOf(service).find(({ address }) => !addressesOf(service).includes(address))
+  const hasOther = asked !== undefined && ownAddressesOf(service).length > 0
+  if (spec?.type !== 'LoadBalancer' || !(hasNone || hasOther)) return []
+  const what = hasOther ? `It does not have the address ${asked.address}` : 'It has no external address'
   const said = world.warningOf(service)?.message
   if (said !== undefined) return [broken('address-missing', what, said)]
   if (!hasLasted(metadata.creationTimestamp, longestSettlingMs, world.nowMs))
@@ -66,7 +71,7 @@ function addressCauses(service: Service, world: World): readonly Cause[] {
       'address-missing',
       what,
       balancer === undefined
-        ? 'Create an AddressPool with a free address.'
+        ? `Create an AddressPool with a free address. ${onPeersAdvice}.`
         : `Check that the load balancer of the class ${balancer} is running.`,
     ),
   ]

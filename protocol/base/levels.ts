@@ -88,3 +88,6 @@ export const fixedAllowLevel = 13
 
 /** Every node backs up and restores the folder of a volume that was imported from k3s. */
 export const importedVolumesLevel = 13
+
+/** Services may share a load balancer address. Earlier builds would announce it once for each of them. */
+export const sharedAddressesLevel = 13

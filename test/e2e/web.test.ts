@@ -9,6 +9,7 @@ import type { Node, Pod, Service } from '../../node/objects/generated/core-v1.ts
 import { isIpv6On } from '../../node/platform/ipv6.ts'
 import { report, TestCluster } from '../support/clusters/cluster.ts'
 import { eventually } from '../support/eventually.ts'
+import { checkSharedAddress } from '../support/network/shared-address.ts'
 import { skipBecause } from '../runner/skip.ts'
 
 const examples = join(import.meta.dirname, '../../docs/examples')
@@ -69,6 +70,11 @@ describe('e2e / web example', function () {
     match(answer.body, page)
     match(await kubectl('describe', 'service', 'web-svr-lb'), /AddressAssigned[^]*of the pool default/)
     match(await kubectl('get', 'addresspools'), /default +10\.213\./)
+  })
+
+  it("Services share a load balancer address, or are served at the peers' own", async function () {
+    this.timeout(180_000)
+    await checkSharedAddress(cluster)
   })
 
   it('answers by host name on every peer, and at no other name', async () => {

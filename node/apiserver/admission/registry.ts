@@ -1,6 +1,7 @@
 // The admission plug-ins in the order in which they run. To add one is to add a file and a line here.
 import { stringIn } from '../../objects/access.ts'
 import type { JsonObject } from '../../objects/json.ts'
+import { balancerAddresses, exportedAddresses } from './balancer-addresses.ts'
 import { defaultIngressClass } from './default-ingress-class.ts'
 import { defaultTolerations } from './default-tolerations.ts'
 import { deviceClaims } from './device-claims.ts'
@@ -33,6 +34,7 @@ import type { AdmissionPlugin, AdmissionRequest, AdmissionWorld } from './types.
 const plugins: readonly AdmissionPlugin[] = [
   namespaceProtection, limitRanger, nodeRestriction, serviceAccount, defaultTolerations, priority, oneDefaultPriority, runtimeClass, defaultIngressClass, defaultStorageClass,
   claimResize, rbacEscalation, certificateRequests, podTopologyLabels, earlierPods, confinedDefaults,
+  exportedAddresses,
   exportedClaimRef, rancherClass,
 ]
 
@@ -42,7 +44,7 @@ const guards: readonly AdmissionPlugin[] = [limitRanger, nodeRestriction, oneDef
 /** Those that only judge, and see the object as it would be stored. */
 const judges: readonly AdmissionPlugin[] = [
   teamSettings, mountableSecrets, podSecurity, podResize, runtimeOverhead, laterValues, claimWarnings, serviceRanges, deviceClaims,
-  grantsSetting, allowSetting, projectGrants, importWarnings,
+  balancerAddresses, grantsSetting, allowSetting, projectGrants, importWarnings,
 ]
 
 /** Whether the cluster has any such configuration that may be for the request. What asks them is loaded with the first. */

@@ -5,16 +5,19 @@ import { referenceTo } from '../../client/event-recorder.ts'
 import { together } from '../../client/informer.ts'
 import { keyOf } from '../../client/object-cache.ts'
 import { endpointSlices as sliceType, nodes as nodeType, services as serviceType } from '../../client/resource-types.ts'
+import { servicesByAddress } from '../../client/services-by-address.ts'
 import { slicesByService } from '../../client/slices-by-service.ts'
 import type { Service } from '../../objects/generated/core-v1.ts'
 import { guestsIn } from '../../objects/guest-nodes.ts'
 import { nodesByAddress, strangersTo } from '../../objects/node-address.ts'
 import { isExcludedNode } from '../../objects/nodes/health.ts'
-import { announcedBy, announcedByAnnotation, announcerOf, servingNodes } from '../../objects/services/announcer.ts'
+import { byPrecedence } from '../../objects/services/address-sharing.ts'
+import {
+  announcedBy, announcedByAnnotation, announcerOf, servingNodes, servingShared,
+} from '../../objects/services/announcer.ts'
 import { serviceKeys } from '../../objects/services/endpoints.ts'
-import { isOwnBalancer } from '../../objects/services/load-balancer.ts'
+import { ownAddressesOf } from '../../objects/services/load-balancer.ts'
 import { type Controller, type ControllerDeps, type KeySink, settled } from '../controller.ts'
-import { addressesOf } from './plan.ts'
 
 /** The controller of the annotation `shoal.dev/announced-by`. Keys are Services. */
 export function announcerController(deps: ControllerDeps): Controller {
@@ -22,17 +25,20 @@ export function announcerController(deps: ControllerDeps): Controller {
   const slices = deps.informers.of(sliceType)
   const nodes = deps.informers.of(nodeType)
   const slicesOf = slicesByService(deps.informers)
+  const holdersOf = servicesByAddress(deps.informers)
   const client = deps.client.resource(serviceType)
   const events = deps.events('load-balancer')
 
   /** Who answers and for what; nobody for a Service without an address from here. */
   const answering = (service: Service): readonly { readonly name: string; readonly address: string }[] => {
-    if (!isOwnBalancer(service.spec?.type, service.spec?.loadBalancerClass)) return []
-    const known = nodes.cache.list()
-    return addressesOf(service).flatMap((address) => {
+    return ownAddressesOf(service).flatMap((address) => {
+      const known = nodes.cache.list()
       const excluded = known.filter(isExcludedNode).map(({ metadata }) => metadata.name ?? '')
       const unable = new Set([...guestsIn(known), ...strangersTo(address, known), ...excluded])
-      const name = announcerOf(service, address, servingNodes(address, slicesOf(keyOf(service)), nodesByAddress(known), unable))
+      const holders = holdersOf(address).toSorted(byPrecedence)
+      const serving = servingShared(holders, (one) =>
+        servingNodes(address, slicesOf(keyOf(one)), nodesByAddress(known), unable))
+      const name = announcerOf(holders[0] ?? service, address, serving)
       return name === undefined ? [] : [{ name, address }]
     })
   }
@@ -54,13 +60,21 @@ export function announcerController(deps: ControllerDeps): Controller {
     return settled
   }
 
+  /** Services of one address all name the same peer, so that it stays when one of them goes. */
+  const addWithSharers = (sink: KeySink, service: Service | undefined): void => {
+    const addresses = service === undefined ? [] : ownAddressesOf(service)
+    for (const holder of addresses.flatMap(holdersOf)) sink.add(keyOf(holder))
+  }
+
   const watch = (sink: KeySink): (() => void) => together(
-    services.onChange(({ object }) => sink.add(keyOf(object))),
+    services.onChange(({ object }) => addWithSharers(sink, object)),
     nodes.onChange(({ object, previous = object }) => {
       if (isExcludedNode(object) === isExcludedNode(previous)) return
-      for (const service of services.cache.list()) if (addressesOf(service).length > 0) sink.add(keyOf(service))
+      for (const service of services.cache.list()) addWithSharers(sink, service)
     }),
-    slices.onChange(({ object }) => serviceKeys(object).forEach((key) => sink.add(key))),
+    slices.onChange(({ object }) => {
+      for (const key of serviceKeys(object)) addWithSharers(sink, services.cache.get(key))
+    }),
   )
   return { name: 'load-balancer-announcer', watch, reconcile }
 }

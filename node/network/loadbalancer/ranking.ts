@@ -2,9 +2,11 @@
 // with an endpoint are the candidates (objects/announcer.ts says which of them announces), and when the one that announced
 // seems gone, another does at once. Where views differ two may announce for a moment; both serve.
 import type { MemberView } from '../../base/views.ts'
+import { keyOf } from '../../client/object-cache.ts'
 import { plainAddress } from '../../objects/address-ranges.ts'
-import { announcerOf, servingNodes } from '../../objects/services/announcer.ts'
-import { isOwnBalancer } from '../../objects/services/load-balancer.ts'
+import { byPrecedence, isLocalOnly } from '../../objects/services/address-sharing.ts'
+import { announcerOf, servingNodes, servingShared } from '../../objects/services/announcer.ts'
+import { ownAddressesOf } from '../../objects/services/load-balancer.ts'
 import type { Service } from '../../objects/generated/core-v1.ts'
 import type { EndpointSlice } from '../../objects/generated/discovery-v1.ts'
 
@@ -46,18 +48,18 @@ function takenForAlive({ members, self, excluded }: RankingInput): ReadonlySet<s
   return once(knownAlive, members, () => namesIn('alive'))
 }
 
-/** Who may answer for an address of the Service. All Nodes are only gone through if none of them that may has an endpoint. */
-function candidatesFor(service: Service, ip: string, input: RankingInput): readonly string[] {
+/** Who may answer for an address of these Services. All Nodes are gone through only if none of them serves. */
+function candidatesFor(holders: readonly Service[], ip: string, input: RankingInput): readonly string[] {
   const { self, guests, nodeByAddress } = input
   const alive = takenForAlive(input)
   const strangerNames = input.strangersTo?.(ip) ?? []
   const strangers = once(knownStrangers, strangerNames, () => strangerNames)
   const isAble = (name: string): boolean => (name === self || alive.has(name)) && !guests.has(name) && !strangers.has(name)
-  const key = `${service.metadata.namespace ?? ''}/${service.metadata.name ?? ''}`
-  const serving = servingNodes(ip, input.slicesOf(key), nodeByAddress, guests).filter(isAble)
+  const serving = servingShared(holders, (service) =>
+    servingNodes(ip, input.slicesOf(keyOf(service)), nodeByAddress, guests).filter(isAble))
   const isHealthy = (name: string): boolean => input.excluded?.has(name) !== true
   if (serving.some(isHealthy)) return serving.filter(isHealthy)
-  const isLocal = service.spec?.externalTrafficPolicy === 'Local'
+  const isLocal = holders.some(isLocalOnly)
   if (isLocal && serving.length > 0) return serving
   // Somebody still leads to the endpoints of guests, or tells clients that there is none, by refusing.
   const able = [...nodeByAddress.values()].filter(isAble)
@@ -70,14 +72,13 @@ function candidatesFor(service: Service, ip: string, input: RankingInput): reado
 /** The addresses that this node answers for now, sorted. */
 export function heldAddresses(input: RankingInput): readonly string[] {
   const held = new Set<string>()
-  for (const service of input.services) {
-    if (!isOwnBalancer(service.spec?.type, service.spec?.loadBalancerClass)) continue
-    for (const { ip } of service.status?.loadBalancer?.ingress ?? []) {
-      // As the proxy reads it: `ip` would take 010.0.0.1 for 8.0.0.1.
-      const address = plainAddress(ip ?? '')
-      if (ip === undefined || address === undefined) continue
-      if (announcerOf(service, ip, candidatesFor(service, ip, input)) === input.self) held.add(address)
-    }
+  for (const ip of new Set(input.services.flatMap(ownAddressesOf))) {
+    const holders = input.services.filter((service) => ownAddressesOf(service).includes(ip))
+    const [first] = holders.toSorted(byPrecedence)
+    // As the proxy reads it: `ip` would take 010.0.0.1 for 8.0.0.1.
+    const address = plainAddress(ip)
+    if (first === undefined || address === undefined) continue
+    if (announcerOf(first, ip, candidatesFor(holders, ip, input)) === input.self) held.add(address)
   }
   return [...held].sort()
 }

@@ -1,12 +1,14 @@
 // The load balancer addresses that this peer should answer for, over time. It follows Services, endpoints, Nodes and
-// members in the peer's own copy, and asks the ranking again only about what has changed: for an endpoint that is its
-// Service, if that has such an address.
+// members in the peer's own copy, and asks the ranking again only about what has changed: for an endpoint, its
+// Service's addresses.
 import type { HealthView, MembershipView } from '../../base/views.ts'
 import { together } from '../../client/informer.ts'
 import type { Informers } from '../../client/informers.ts'
 import { keyOf } from '../../client/object-cache.ts'
 import { endpointSlices, namespaces, nodes, services } from '../../client/resource-types.ts'
+import { servicesByAddress } from '../../client/services-by-address.ts'
 import { slicesByService } from '../../client/slices-by-service.ts'
+import { plainAddress } from '../../objects/address-ranges.ts'
 import { apiBalancer } from '../../objects/api-services.ts'
 import type { Node, Service } from '../../objects/generated/core-v1.ts'
 import { guestsIn, isGuestNode } from '../../objects/guest-nodes.ts'
@@ -14,7 +16,7 @@ import { internalAddress, networksAnnotation, nodesByAddress, strangersTo } from
 import { sameJson } from '../../objects/pods/fnv.ts'
 import { isShutDown } from '../../objects/pods/shutdown.ts'
 import { serviceKeys } from '../../objects/services/endpoints.ts'
-import { isOwnBalancer } from '../../objects/services/load-balancer.ts'
+import { ownAddressesOf } from '../../objects/services/load-balancer.ts'
 import { followRehearsal, isRehearsing } from '../rehearsal-filter.ts'
 import { heldAddresses, type RankingInput } from './ranking.ts'
 
@@ -50,18 +52,19 @@ function placesOf(all: readonly Node[]): Places {
   }
 }
 
-const isBalanced = (service: Service | undefined): boolean =>
-  isOwnBalancer(service?.spec?.type, service?.spec?.loadBalancerClass)
+const addressesOf = (service: Service | undefined): readonly string[] =>
+  service === undefined ? [] : ownAddressesOf(service)
 
 export class WantedAddresses {
   readonly #deps: WantedDeps
   readonly #self: string
   readonly #slicesOf: RankingInput['slicesOf']
-  /** Of the Services for which this peer answers, by their keys. */
-  readonly #addresses = new Map<string, readonly string[]>()
-  /** Keys of Services that are to be ranked again. */
+  readonly #holdersOf: (address: string) => readonly Service[]
+  /** The addresses for which this peer answers, as Services spell them. */
+  readonly #held = new Set<string>()
+  /** Addresses that are to be ranked again. */
   readonly #due = new Set<string>()
-  /** These two are undefined after a change; then all Services are due. */
+  /** These two are undefined after a change; then all addresses are due. */
   #places: Places | undefined
   #members: RankingInput['members'] | undefined
 
@@ -70,8 +73,8 @@ export class WantedAddresses {
     this.#deps = deps
     this.#self = self
     this.#slicesOf = slicesByService(deps.informers)
+    this.#holdersOf = servicesByAddress(deps.informers)
     // Asked for now, so that who waits for the first lists waits for these.
-    deps.informers.of(services)
     deps.informers.of(nodes)
     deps.informers.of(namespaces)
   }
@@ -84,16 +87,15 @@ export class WantedAddresses {
       this.#members = undefined
       changed()
     }
-    const touch = (key: string): void => {
-      this.#due.add(key)
-      changed()
+    const touch = (...touched: readonly (Service | undefined)[]): void => {
+      const addresses = touched.flatMap(addressesOf)
+      for (const address of addresses) this.#due.add(address)
+      if (addresses.length > 0) changed()
     }
     return together(
-      informers.of(services).onChange(({ object, previous }) => {
-        if (isBalanced(object) || isBalanced(previous)) touch(keyOf(object))
-      }),
+      informers.of(services).onChange(({ object, previous }) => touch(object, previous)),
       informers.of(endpointSlices).onChange(({ object, previous = object }) => {
-        for (const key of [...serviceKeys(object), ...serviceKeys(previous)]) if (isBalanced(cache.get(key))) touch(key)
+        for (const key of [...serviceKeys(object), ...serviceKeys(previous)]) touch(cache.get(key))
       }),
       informers.of(nodes).onChange(({ kind, object, previous }) => {
         if (kind === 'updated' && sameJson(placeOf(previous), placeOf(object))) return
@@ -120,8 +122,7 @@ export class WantedAddresses {
     const { informers, membership } = this.#deps
     const { cache } = informers.of(services)
     const areAllDue = this.#places === undefined || this.#members === undefined
-    const due = new Map([...this.#due].map((key) => [key, cache.get(key)]))
-    if (areAllDue) for (const service of cache.list().filter(isBalanced)) due.set(keyOf(service), service)
+    const due = new Set([...this.#due, ...(areAllDue ? cache.list().flatMap(ownAddressesOf) : [])])
     this.#due.clear()
     this.#places ??= placesOf(informers.of(nodes).cache.list())
     this.#members ??= [...membership.members()]
@@ -129,13 +130,13 @@ export class WantedAddresses {
       this.#deps.health?.unhealthy().flatMap(({ name, isExcluded }) => (isExcluded ? [name] : [])),
     )
     const input = { ...this.#places, excluded, members: this.#members, slicesOf: this.#slicesOf, self: this.#self }
-    for (const [key, service] of due) {
-      const held = heldAddresses({ ...input, services: service === undefined ? [] : [service] })
-      if (held.length === 0) this.#addresses.delete(key)
-      else this.#addresses.set(key, held)
+    for (const address of due) {
+      const held = heldAddresses({ ...input, services: this.#holdersOf(address) })
+      if (held.includes(plainAddress(address) ?? '')) this.#held.add(address)
+      else this.#held.delete(address)
     }
     // Restored Services have the original's addresses. That of the API is never restored.
-    if (isRehearsing(informers)) return this.#addresses.get(keyOf({ metadata: apiBalancer })) ?? []
-    return [...this.#addresses.values()].flat().sort()
+    const allowed = isRehearsing(informers) ? addressesOf(cache.get(keyOf({ metadata: apiBalancer }))) : [...this.#held]
+    return allowed.flatMap((address) => (this.#held.has(address) ? (plainAddress(address) ?? []) : [])).sort()
   }
 }

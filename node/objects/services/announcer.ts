@@ -5,6 +5,7 @@
 // Service. It is a preference only: nobody waits for it, and when its peer seems gone the rank decides at once.
 import type { Service } from '../generated/core-v1.ts'
 import type { EndpointSlice } from '../generated/discovery-v1.ts'
+import { isLocalOnly } from './address-sharing.ts'
 import { endpointsIn } from './endpoints.ts'
 import { familyOf } from './ip-families.ts'
 import { fnv32a } from '../pods/fnv.ts'
@@ -38,4 +39,18 @@ export function servingNodes(address: string, slices: readonly EndpointSlice[], 
       .flatMap((endpoint) => endpoint.nodeName ?? nodeByAddress.get(endpoint.addresses[0] ?? '') ?? []),
   )
   return nodes.filter((name) => !guests.has(name))
+}
+
+/**
+ * The nodes that serve any of the Services of one address. Under the policy Local a node leads only to its own
+ * endpoints, so those that serve all of them are preferred.
+ */
+export function servingShared(
+  holders: readonly Service[],
+  nodesOf: (service: Service) => readonly string[],
+): readonly string[] {
+  const each = holders.map((service) => new Set(nodesOf(service)))
+  const any = each.flatMap((names) => [...names])
+  const all = holders.some(isLocalOnly) ? any.filter((name) => each.every((names) => names.has(name))) : []
+  return all.length > 0 ? all : any
 }

@@ -9,6 +9,14 @@ export const ownBalancerClass = 'shoal.dev/address'
 export const isOwnBalancer = (type: string | undefined, balancerClass: string | undefined): boolean =>
   type === 'LoadBalancer' && (balancerClass === undefined || balancerClass === '' || balancerClass === ownBalancerClass)
 
+/** The addresses that a Service has now. */
+export const addressesOf = (service: Service): readonly string[] =>
+  (service.status?.loadBalancer?.ingress ?? []).flatMap(({ ip = '' }) => (ip === '' ? [] : [ip]))
+
+/** Those that the cluster announces. */
+export const ownAddressesOf = (service: Service): readonly string[] =>
+  isOwnBalancer(service.spec?.type, service.spec?.loadBalancerClass) ? addressesOf(service) : []
+
 /** Said who may connect before there was a field for it: networks with commas between them. */
 export const sourceRangesAnnotation = 'service.beta.kubernetes.io/load-balancer-source-ranges'
 

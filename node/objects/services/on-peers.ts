@@ -6,6 +6,11 @@ import { sourceRangesOf } from './load-balancer.ts'
 /** With the value `true`, the Service's ports are open on every peer, and it takes no address from a pool. */
 export const onPeersAnnotation = 'shoal.dev/on-peers'
 
+/** The remedy for a Service that expects the nodes' addresses, or finds no other. */
+export const onPeersAdvice =
+  "To serve it at the nodes' own addresses, as k3s's ServiceLB does, " +
+  `annotate it with ${onPeersAnnotation}=true and ask for no address`
+
 /** Whether the Service asks for that. */
 export function isOnPeers({ metadata, spec }: Service): boolean {
   return spec?.type === 'LoadBalancer' && metadata.annotations?.[onPeersAnnotation] === 'true'

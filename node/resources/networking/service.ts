@@ -2,6 +2,7 @@
 // written with the Service; service-checks.ts says what is wrong with one. Who answers under them is the proxy's work.
 import { assert } from '../../../protocol/base/assert.ts'
 import { has, isEqual, listIn, mapField, mapItems, numberIn, objectIn, objectsIn, stringIn, stringsIn, valueIn, withDefaults, withFields, withNumbers, withTexts } from '../../objects/access.ts'
+import { joinedCondition } from '../../objects/services/address-sharing.ts'
 import { type Family, familyOf } from '../../objects/services/ip-families.ts'
 import { isOwnBalancer } from '../../objects/services/load-balancer.ts'
 import { dnsLabel } from '../../objects/names.ts'
@@ -134,7 +135,10 @@ function allocations(service: JsonOf<Service>): readonly Allocation[] {
   const addresses = needsAddress(spec) ? stringsIn(spec, 'clusterIPs').filter((address) => address !== 'None') : []
   const ports = mayHaveNodePorts(spec) ? objectsIn(spec, 'ports').map((port) => numberIn(port, 'nodePort') ?? 0) : []
   const all = new Set([...ports, numberIn(spec, 'healthCheckNodePort') ?? 0].filter((port) => port !== 0))
-  const outside = isOwnBalancer(typeOf(spec), stringIn(spec, 'loadBalancerClass')) ? objectsIn(service, 'status', 'loadBalancer', 'ingress').map((entry) => stringIn(entry, 'ip')).filter((ip) => ip !== '') : []
+  const hasJoined = objectsIn(service, 'status', 'conditions').some(({ type }) => type === joinedCondition)
+  const reserves = isOwnBalancer(typeOf(spec), stringIn(spec, 'loadBalancerClass')) && !hasJoined
+  const entries = reserves ? objectsIn(service, 'status', 'loadBalancer', 'ingress') : []
+  const outside = entries.map((entry) => stringIn(entry, 'ip')).filter((ip) => ip !== '')
   return [...addresses.map((address) => ({ key: addressKey(address) })), ...outside.map((address) => ({ key: `balancerips/${address}` })), ...[...all].map((port) => ({ key: `nodeports/${port}` }))]
 }
 

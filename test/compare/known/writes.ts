@@ -76,6 +76,13 @@ export const ofWrites: readonly KnownDifference[] = [
     ours: /(has no effect|is not supported) in Shoal/,
   },
   {
+    because: 'meant',
+    reason: 'A LoadBalancer Service that will get no address is told why.',
+    sorts: ['warning'],
+    real: /^$/,
+    ours: /the Service waits for its address/,
+  },
+  {
     because: 'unmended',
     reason: 'A patch that names another `uid` is a conflict (409), as an update is, and not invalid (422).',
     id: / metadata\.uid = |uid/,

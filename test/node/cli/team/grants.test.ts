@@ -83,6 +83,10 @@ const needingGrants: readonly (readonly [grants: string, written: Written])[] = 
   ['load-balancer, node-ports, port=53/udp', service({ type: 'LoadBalancer' })],
   ['load-balancer, node-ports, port=1', service({ ...balancer, ports: [{ port: 1, nodePort: 30_001 }] })],
   ['address=192.0.2.8, load-balancer, port=53/udp', service({ ...balancer, loadBalancerIP: '192.0.2.8' })],
+  [
+    'address=192.0.2.9, load-balancer, port=53/udp',
+    service(balancer, { annotations: { 'metallb.io/loadBalancerIPs': '192.0.2.9' } }),
+  ],
   ['node-ports', service({ type: 'NodePort' })],
   ['address=192.0.2.7', service({ externalIPs: ['192.0.2.7'] })],
   ['host=*, host=*.example.org', ingress({ rules: [{ host: '*.example.org' }, {}] })],

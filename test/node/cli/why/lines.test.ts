@@ -200,6 +200,7 @@ spec: { selector: { app: renamed }, ports: [{ port: 80 }] }
       /^No Pod has the labels app=none\n {2}Scale its workload up\.\n {2}Deployment none:/,
     )
     await says('service/outside', 'doors', /^It has no external address\n {2}There is no address pool/)
+    await says('service/outside', 'doors', /ServiceLB[^]*shoal\.dev\/on-peers=true/)
   })
 
   it('the Services that `shoal deploy` makes are well: on the peers, with every port, and of a Job that does not run', async () => {

@@ -43,6 +43,15 @@ describe('controllers / load balancer / announcer', () => {
     deepEqual(plane.api.all<Event>('/api/v1/events').filter((event) => event.reason === 'AddressAnnounced').map((event) => event.message), [`The node ${second} answers for ${address}.`, `The node ${first} answers for ${address}.`])
   })
 
+  it('names the same peer on a Service that shares the address, and has no endpoint', async () => {
+    await endpoints(second)
+    const status = { loadBalancer: { ingress: [{ ip: address }] } }
+    plane.api.put(path, { metadata: { name: 'udp' }, spec: { type: 'LoadBalancer' }, status } as never)
+    await endpoints(first, second)
+    const ofOther = plane.api.get<Service>(`${path}/udp`)?.metadata.annotations?.[announcedByAnnotation]
+    deepEqual([said(), ofOther], [`${second}/${address}`, `${second}/${address}`])
+  })
+
   it("leaves another implementation's Service alone", async () => {
     plane.api.change(`${path}/web`, (old: { spec: object }) => ({ ...old, spec: { ...old.spec, loadBalancerClass: 'example.test/other' } }))
     await endpoints(first)

@@ -3,6 +3,7 @@ import { deepEqual, equal, match } from 'node:assert/strict'
 import type { AddressPool } from '../../../../node/objects/services/address-pool.ts'
 import type { Event, Service, ServiceSpec } from '../../../../node/objects/generated/core-v1.ts'
 import { overlappedPool, planBalancer } from '../../../../node/controllers/load-balancer/plan.ts'
+import { sharedAddressesLevel } from '../../../../protocol/base/levels.ts'
 import { ControlPlane } from '../../../support/controllers/control-plane.ts'
 
 const pool = (name: string, addresses: readonly string[], autoAssign?: boolean): AddressPool => ({ metadata: { name, creationTimestamp: `2026-01-01T00:00:0${name.length}Z` }, spec: { addresses, autoAssign } })
@@ -71,6 +72,23 @@ describe('controllers / load balancer', () => {
     await plane.start()
   })
   afterEach(() => plane.stop())
+
+  it('shares an address only when all nodes know how', async () => {
+    plane.featureLevel = sharedAddressesLevel - 1
+    plane.api.put('/apis/shoal.dev/v1alpha1/addresspools', pool('small', ['192.0.2.1']))
+    for (const port of [80, 443]) {
+      const metadata = { name: `port-${port}`, annotations: { 'metallb.io/allow-shared-ip': 'web' } }
+      const spec = { type: 'LoadBalancer', loadBalancerIP: '192.0.2.1', ports: [{ port }] }
+      plane.api.put('/api/v1/namespaces/default/services', { metadata, spec } as never)
+      await plane.run()
+    }
+    equal(address('port-443'), undefined)
+    match(plane.api.all<Event>('/api/v1/events').map(({ message }) => message).join(), /upgrade all nodes/)
+    plane.featureLevel = sharedAddressesLevel
+    plane.clock.advance(30_000)
+    await plane.run()
+    deepEqual(['port-80', 'port-443'].map(address), ['192.0.2.1', '192.0.2.1'])
+  })
 
   it('gives each Service its own address, tells who has to wait, and goes on when there is room', async () => {
     plane.api.put('/apis/shoal.dev/v1alpha1/addresspools', { metadata: { name: 'small' }, spec: { addresses: ['192.0.2.1-192.0.2.2'] } } as never)

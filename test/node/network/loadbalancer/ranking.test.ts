@@ -59,6 +59,18 @@ describe('network / load balancer / ranking', () => {
     deepEqual([holders([slice([first, true])], { shuttingDown }), holders([slice([first, false])], { shuttingDown })], [[first], [second]])
     deepEqual(holders([], { shuttingDown: new Set(names) }), [first])
   })
+  it('one peer holds an address that Services share, wherever their endpoints are', () => {
+    const [first = '', second = '', third = ''] = ranked('10.0.0.7', names)
+    const shared = (externalTrafficPolicy: string, ...ofOther: readonly string[]): readonly string[] => {
+      const services = ['web', 'other'].flatMap((name) => input('', []).services.map((service) =>
+        ({ ...service, metadata: { name }, spec: { ...service.spec, externalTrafficPolicy } })))
+      const slicesOf = (key: string): readonly EndpointSlice[] =>
+        (key === 'web' ? [second, third] : ofOther).map((name) => slice([name, true]))
+      return holders([], { services, slicesOf })
+    }
+    deepEqual([shared('Cluster', first), shared('Cluster', third), shared('Cluster')], [[first], [second], [second]])
+    deepEqual([shared('Local', first, third), shared('Local')], [[third], [second]])
+  })
   it('a guest holds none, also when it alone has an endpoint', () => {
     const order = ranked('10.0.0.7', names)
     const guests = new Set([order[0] ?? ''])
