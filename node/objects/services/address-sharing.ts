@@ -10,7 +10,7 @@ import { isOwnBalancer } from './load-balancer.ts'
 const sharingAnnotation = 'metallb.io/allow-shared-ip'
 
 /** The first that a Service has is its sharing key. */
-export const sharingAnnotations: readonly string[] = [sharingAnnotation, 'metallb.universe.tf/allow-shared-ip']
+const sharingAnnotations: readonly string[] = [sharingAnnotation, 'metallb.universe.tf/allow-shared-ip']
 
 /** The condition of a Service that got an address which another had already. It reserves none of its addresses. */
 export const joinedCondition = 'shoal.dev/SharedAddress'
