@@ -2,7 +2,7 @@
 // and stops them in reverse. Read it from top to bottom, and daemon/member.ts after it, to know what a daemon is. It imports
 // only what the peer needs to be heard; the rest is loaded then. It decides nothing itself.
 import { randomBytes, randomInt } from 'node:crypto'
-import { mkdirSync } from 'node:fs'
+import { existsSync, mkdirSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { join } from 'node:path'
 import { required } from '../protocol/base/assert.ts'
@@ -52,6 +52,7 @@ import type { StateStore } from './store/types.ts'
 import { catchUncaught, logExceptions } from './telemetry/exception-log.ts'
 import { createLogger, type LogLevel, logLevels } from './telemetry/logger.ts'
 import { createMetrics } from './telemetry/metrics.ts'
+import { tunnelInUse } from './tunnel/errors.ts'
 import type { GivenNetwork } from './tunnel/member/network-options.ts'
 
 const works = ['controllers', 'scheduler'] as const
@@ -109,14 +110,17 @@ class Daemon {
   readonly #control: ControlServer
   readonly #journal: Journal
   readonly #name: string
-  readonly #address: string
+  #foundAddress: string | undefined
   /** What runs, in the order in which it was started. */
   readonly #running: Startable[] = []
   #member: Member | undefined
   /** What the control socket of a witness, a guest or a follower answers. */
   #lesser: ControlRoutes | undefined
   #meeting: Meeting | undefined
+  #location: Location | undefined
   #joining = false
+  /** Why `shoal init` or `shoal join` has failed after parts had started. The daemon is about to end. */
+  #failure: unknown
   /** What the disk lacked when the daemon started. */
   #lack: Lack | undefined
   /** What a joiner waits for, while it waits. */
@@ -131,7 +135,6 @@ class Daemon {
     this.#directory = new DataDirectory(options.dataDirectory)
     this.#journal = new Journal(ground.logger.child('store'), { directory: this.#directory.journal, mostBytes: options.journalSize * 1024 * 1024 })
     this.#name = options.name === '' ? hostname().toLowerCase() : options.name
-    this.#address = ownAddress(options.address)
     this.#control = new ControlServer(join(options.dataDirectory, 'shoal.sock'), () => this.#routes(), ground.logger.child('daemon'))
   }
 
@@ -156,6 +159,11 @@ class Daemon {
     for (const part of this.#running.splice(0).reverse()) await part.stop()
   }
 
+  /** Looked up when it is first needed: a fresh daemon may start before its machine is in a network. */
+  get #address(): string {
+    return (this.#foundAddress ??= ownAddress(this.#options.address))
+  }
+
   #routes(): ControlRoutes {
     if (this.#member !== undefined) return this.#member.routes
     if (this.#lesser !== undefined) return this.#lesser
@@ -165,12 +173,16 @@ class Daemon {
   }
 
   async #once(step: () => Promise<void>): Promise<void> {
+    if (this.#failure !== undefined) throw this.#failure
     this.#joining = true
+    // The machine may have got another address since the last attempt.
+    this.#foundAddress = undefined
     try {
       await step()
     } catch (error) {
+      if (this.#directory.occupant() !== undefined) this.#failure = error
       // A member that has not come up would stay so. The command hears why, and the supervisor tries again.
-      if (this.#directory.occupant() !== undefined) this.#ground.clock.after(farewellMs, () => this.#ended.fail(error))
+      if (this.#failure !== undefined) this.#ground.clock.after(farewellMs, () => this.#ended.fail(error))
       throw error
     } finally {
       this.#joining = false
@@ -187,8 +199,31 @@ class Daemon {
   }
 
   async #found(given?: GivenNetwork): Promise<void> {
+    const hadState = existsSync(this.#directory.state)
     await this.#init(given)
-    await this.#becomeMember()
+    try {
+      await this.#becomeMember()
+    } catch (error) {
+      // Until the member's routes are served, nobody can have got a credential or an invitation for this cluster.
+      const isUnused = !hadState && this.#member === undefined
+      if (isUnused && !this.#stopping.signal.aborted) await this.#discardCluster(error)
+      throw error
+    }
+  }
+
+  /** Undoes an init that has failed, so that it can be tried again, also with other options. */
+  async #discardCluster(cause: unknown): Promise<void> {
+    this.#failure = cause
+    try {
+      // With this mark, the next daemon removes the files if this one does not get that far.
+      this.#directory.markLeft()
+      // The first part is the control socket, on which the command waits.
+      for (const part of this.#running.splice(1).reverse()) await part.stop()
+      if (!tunnelInUse.is(cause)) await this.#location?.forget()
+      this.#directory.forget()
+    } catch (error) {
+      this.#ground.logger.error('the failed init was not undone completely', { error })
+    }
   }
 
   async #init(given?: GivenNetwork): Promise<void> {
@@ -275,7 +310,9 @@ class Daemon {
     const store = await this.#openStore()
     this.#running.push({ start: () => Promise.resolve(), stop: () => store.close() })
     const restart = (): void => this.#ended.end(0)
-    const location = await this.#run(new Location({ clock, logger: logger.child('network'), random: seededRandom(seed), directory: this.#directory, store, restart }, this.#options, this.#address))
+    const place = { clock, logger: logger.child('network'), random: seededRandom(seed), directory: this.#directory }
+    this.#location = new Location({ ...place, store, restart }, this.#options, this.#address)
+    const location = await this.#run(this.#location)
     let beats: SharedArrayBuffer | undefined
     const peer = await this.#run(
       new Peer(
