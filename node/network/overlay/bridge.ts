@@ -45,6 +45,15 @@ export async function makeBridge(podCidr: string, mtu: number, earlier: EarlierB
   await attachPorts()
 }
 
+/**
+ * Lets a machine without a default route connect to Services: the kernel needs some route before the proxy's rules see
+ * the packet. It reads the table `default` only if the main table has no route, so other machines are not affected.
+ */
+export async function routeServices(serviceCidr: string): Promise<void> {
+  // systemd-networkd removes the routes of other programs, except those of this protocol.
+  await ip('route', 'replace', serviceCidr, 'dev', bridgeName, 'table', 'default', 'proto', 'kernel')
+}
+
 const gatewayIpv6Of = (range: string): string => addressText(required(addressRange(range), 'a Pod range').first + 1n)
 
 const hasRouteToIpv6Services = async (): Promise<boolean> =>
@@ -61,12 +70,17 @@ export async function addIpv6(range: string): Promise<void> {
   if (!(await hasRouteToIpv6Services())) await ip('-6', 'route', 'replace', serviceNetworkIpv6, 'dev', bridgeName)
 }
 
-/** What is gone of what `makeBridge` and `addIpv6` made, for the log. */
-export async function missingOfBridge(podCidr: string, rangeIpv6: string | undefined): Promise<readonly string[]> {
+/** What is gone of what `makeBridge`, `routeServices` and `addIpv6` made, for the log. */
+export async function missingOfBridge(
+  podCidr: string,
+  rangeIpv6: string | undefined,
+  serviceCidr?: string,
+): Promise<readonly string[]> {
   const second = rangeIpv6 === undefined ? [] : [rangeIpv6]
   const addresses = [gatewayOf(podCidr), ...second.map(gatewayIpv6Of)]
+  const routes = [podCidr, ...second, serviceCidr ?? []].flat()
   return [
-    ...(await missingOf({ name: bridgeName, addresses, routes: [podCidr, ...second] })),
+    ...(await missingOf({ name: bridgeName, addresses, routes })),
     ...(rangeIpv6 === undefined || (await hasRouteToIpv6Services()) ? [] : [`route ${serviceNetworkIpv6}`]),
     ...(await detachedPorts()),
   ]

@@ -10,7 +10,7 @@ import type { Family } from '../../objects/services/ip-families.ts'
 import { onNetworkChange } from '../kernel/monitor.ts'
 import { retryDelayMs, rulesCheckEveryMs } from '../limits.ts'
 import type { OutsideInterface, OverlayBackend, OverlayNode } from './backend.ts'
-import { addIpv6, makeBridge, missingOfBridge } from './bridge.ts'
+import { addIpv6, makeBridge, missingOfBridge, routeServices } from './bridge.ts'
 import { bridgeName, type CniDirectories, configureCni, preferAddress, toldBefore } from './cni.ts'
 import { forward } from './forwarding.ts'
 import { interfaceWith, outsideInterface } from './outside.ts'
@@ -28,6 +28,7 @@ export interface OverlayDeps {
 export interface OverlayOptions extends CniDirectories {
   readonly nodeName: string
   readonly address: string
+  readonly serviceCidr?: string
   /** Of a machine in the tunnel, which may get another one: an address of the interface towards other networks now. */
   readonly outsideAddress?: () => string
 }
@@ -95,7 +96,10 @@ export class Overlay {
     // A repair that has failed is tried again with its own back-off.
     if (this.#podCidr === undefined || name === undefined || this.#isBroken) return
     const syncs = this.#syncs
-    const missing = [...await this.#deps.backend.missing(), ...await missingOfBridge(this.#podCidr, this.#rangeIpv6)]
+    const missing = [
+      ...await this.#deps.backend.missing(),
+      ...await missingOfBridge(this.#podCidr, this.#rangeIpv6, this.#options.serviceCidr),
+    ]
     // What is wanted has changed meanwhile.
     if (syncs !== this.#syncs) return this.#checking.changed()
     if (name === this.#outside?.name && missing.length === 0) return
@@ -134,11 +138,12 @@ export class Overlay {
   }
 
   async #setUp(podCidr: string): Promise<void> {
-    const { nodeName, address, cniDirectory } = this.#options
+    const { nodeName, address, cniDirectory, serviceCidr } = this.#options
     const families = this.#families
     const outside = await outsideInterface(this.#options.outsideAddress?.() ?? address)
     const { mtu } = await this.#deps.backend.setUp({ name: nodeName, address, podCidr, outside, families })
     await makeBridge(podCidr, mtu, toldBefore(cniDirectory))
+    if (serviceCidr !== undefined) await routeServices(serviceCidr)
     const [, rangeIpv6] = podRanges(podCidr, families)
     this.#rangeIpv6 = undefined
     try {

@@ -31,8 +31,10 @@ const until = async (check) => { while (!check()) await new Promise((resolve) =>
 const real = systemClock()
 const clock = { ...real, after: (ms, run) => real.after(Math.min(ms, 50), run) }
 const outsides = []
-const begin = async (families = ['IPv4']) => {
-  new Overlay({ nodes, backend: new VxlanBackend(), clock, logger, ready: ({ name }) => outsides.push(name) }, { nodeName: 'm1', address: '192.0.2.1', cniDirectory: directory + '/cni', ipamDirectory: directory + '/ipam' }).start(families)
+const begin = async (families = ['IPv4'], more = {}) => {
+  const folders = { cniDirectory: directory + '/cni', ipamDirectory: directory + '/ipam' }
+  const deps = { nodes, backend: new VxlanBackend(), clock, logger, ready: ({ name }) => outsides.push(name) }
+  new Overlay(deps, { nodeName: 'm1', address: '192.0.2.1', ...folders, ...more }).start(families)
   await until(() => outsides.length > 0)
 }
 const links = () => [...ip('-o', 'link').matchAll(/^\\d+: ([^:@]+)/gm)].map((found) => found[1]).sort()
@@ -58,6 +60,19 @@ function onMachine(script: string): unknown {
 }
 
 describe('network / overlay', () => {
+  it('has a route to Services that counts only without a default route, and restores it', () => {
+    const devices = onMachine(`
+      await begin(['IPv4'], { serviceCidr: '10.96.0.0/16' })
+      const device = () => / dev (\\S+)/.exec(ip('route', 'get', '10.96.0.1'))[1]
+      const alone = device()
+      ip('route', 'flush', 'table', 'default')
+      await until(() => ip('route', 'show', 'table', 'all').includes('10.96.0.0/16'))
+      ip('route', 'add', 'default', 'via', '192.0.2.254')
+      answer([alone, device()])
+    `)
+    deepEqual(devices, ['shoal0', 'lan'])
+  })
+
   it('leads to the Pods of each other machine, and no more to those of one that left', () => {
     const after = onMachine(`
       await begin()
