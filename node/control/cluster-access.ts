@@ -1,6 +1,7 @@
 // What this peer does to speak for the cluster: a kubeconfig signed by its authority, the address at which any peer's API
 // answers, and the way to each node's kubelet. Who holds the authority's key is the peer's matter.
 import { X509Certificate } from 'node:crypto'
+import { checkServerIdentity } from 'node:tls'
 import type { KubeletEndpoint } from '../apiserver/kubelets/kubelet-connection.ts'
 import type { CredentialRecords } from '../apiserver/team/credential-records.ts'
 import { keyOf } from '../client/object-cache.ts'
@@ -13,6 +14,7 @@ import { rootCommandId } from '../identity/credentials.ts'
 import { apiBalancer } from '../objects/api-services.ts'
 import type { Node, Service } from '../objects/generated/core-v1.ts'
 import { internalAddress } from '../objects/node-address.ts'
+import { apiServerName } from '../objects/services/fixed-addresses.ts'
 import type { Peer } from '../peer/peer.ts'
 import { notAMember } from './errors.ts'
 import { kubeconfig } from './kubeconfig.ts'
@@ -31,6 +33,8 @@ export interface KubeconfigWish {
   /** The ID of the caller's credential. Root on a node has none. */
   readonly through?: string | undefined
   readonly records?: Pick<CredentialRecords, 'noteCertificate'>
+  /** The address that the caller has asked for, if any. */
+  readonly server?: string | undefined
   readonly renew?: boolean
   readonly transient?: boolean
 }
@@ -39,6 +43,12 @@ export interface KubeconfigWish {
 function idFor({ through, renew, transient }: KubeconfigWish): string | undefined {
   if (through === undefined) return transient ? rootCommandId : undefined
   return renew ? through : undefined
+}
+
+/** Whether the certificate is good for the host of the URL. */
+function covers(certificate: string, url: string): boolean {
+  const host = URL.parse(url)?.hostname.replaceAll(/^\[|\]$/g, '') ?? ''
+  return checkServerIdentity(host, new X509Certificate(certificate).toLegacyObject()) === undefined
 }
 
 export class ClusterAccess {
@@ -115,6 +125,8 @@ export class ClusterAccess {
     const privateKey = createPrivateKeyPem()
     const certificate = await peer.signing.administrator(await createCsr(privateKey), idFor(wish))
     await wish.records?.noteCertificate(certificate, wish.through)
-    return kubeconfig({ cluster: peer.identity.file.cluster, server, authority, certificate, privateKey })
+    const { file, serving } = peer.identity
+    const serverName = wish.server === undefined || covers(serving.certificate, server) ? undefined : apiServerName
+    return kubeconfig({ cluster: file.cluster, server, serverName, authority, certificate, privateKey })
   }
 }

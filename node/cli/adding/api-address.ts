@@ -2,6 +2,7 @@
 // good for. A peer knows only its own addresses, which may be those of a cloud's private network or of the tunnel.
 import { isIP } from 'node:net'
 import { checkServerIdentity, connect } from 'node:tls'
+import { apiServerName } from '../../objects/services/fixed-addresses.ts'
 import { apiProbeTimeoutMs } from './limits.ts'
 
 /** Where a kubeconfig leads. */
@@ -17,9 +18,6 @@ export interface ApiAddress {
  */
 export type Probe = 'named' | 'unnamed' | 'unreached'
 
-/** Every full peer has this name in its certificate, and no other member. */
-const apiName = 'kubernetes'
-
 /** The URL of the API on another host, at the same port. */
 export function onHost(server: string, host: string): string {
   const { port } = new URL(server)
@@ -31,7 +29,7 @@ export function onHost(server: string, host: string): string {
 export function probeApi(server: string, authority: string): Promise<Probe> {
   const url = new URL(server)
   const host = url.hostname.replaceAll(/^\[|\]$/g, '')
-  const socket = connect({ host, port: Number(url.port || 443), ca: authority, servername: apiName })
+  const socket = connect({ host, port: Number(url.port || 443), ca: authority, servername: apiServerName })
   const outcome = Promise.withResolvers<Probe>()
   const timer = setTimeout(() => outcome.resolve('unreached'), apiProbeTimeoutMs)
   // Whatever the error is, kubectl would have it too.
@@ -57,7 +55,7 @@ export function bestAddress(
 }
 
 /** An address that is good whichever hosts the certificate names. */
-export const underApiName = (server: string): ApiAddress => ({ server, tlsServerName: apiName })
+export const underApiName = (server: string): ApiAddress => ({ server, tlsServerName: apiServerName })
 
 /** A kubeconfig that a daemon has written, leading to this address. Pure. */
 export function withAddress(kubeconfig: string, { server, tlsServerName }: ApiAddress): string {

@@ -3,6 +3,7 @@
 import { createHash } from 'node:crypto'
 import { dump } from 'js-yaml'
 import type { JsonObject } from '../../objects/json.ts'
+import { apiServerName } from '../../objects/services/fixed-addresses.ts'
 import { badArgument } from '../errors.ts'
 import type { KubeconfigAccess } from '../kubeconfig.ts'
 import type { CliContext, Flags } from '../verb.ts'
@@ -40,15 +41,17 @@ export function addressFor(
 
 /** The text. Its names differ from those of other clusters and people, so that files can be merged. Pure. */
 export function kubeconfigText(
-  { ca, serverName }: KubeconfigAccess,
+  { ca, serverName, server: reached, configuredServer = reached }: KubeconfigAccess,
   server: string,
   { name, credentials, namespace }: Person,
 ): string {
   const cluster = `shoal-${createHash('sha256').update(ca).digest('hex').slice(0, 8)}`
   const user = `${name}@${cluster}`
+  // Another address may be a forwarded one, which the certificate does not cover.
+  const mayBeUncovered = ca !== '' && server !== configuredServer
   const trust = {
     'certificate-authority-data': Buffer.from(ca).toString('base64') || undefined,
-    'tls-server-name': serverName,
+    'tls-server-name': serverName ?? (mayBeUncovered ? apiServerName : undefined),
   }
   const config = {
     apiVersion: 'v1',

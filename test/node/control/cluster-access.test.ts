@@ -35,6 +35,14 @@ describe('control / cluster access', () => {
     equal(certificate.verify(new X509Certificate(one.peer.identity.authority).publicKey), true)
   })
 
+  it('names the API in a kubeconfig for an address that the certificate does not cover', async () => {
+    const nameFor = async (server: string): Promise<string | undefined> =>
+      /^ {4}tls-server-name: (.*)$/m.exec(await access.adminKubeconfig(server, { server }))?.[1]
+    for (const host of ['127.0.0.1:1234', 'ant']) equal(await nameFor(`https://${host}`), undefined)
+    for (const server of ['https://203.0.113.7:16443', 'https://home.example.org', 'https://[fd00::7]', '203.0.113.7'])
+      equal(await nameFor(server), 'kubernetes')
+  })
+
   it("finds a node's kubelet by its address and port, with this peer's certificates", async () => {
     deepEqual(access.nodes(), [])
     equal(access.endpoint('bee'), undefined)

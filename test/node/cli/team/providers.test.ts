@@ -95,6 +95,7 @@ describe('cli / team / providers', () => {
     const text = await bench.shoal('oidc', 'kubeconfig', '--address', 'https://cluster.example.org:6443')
     match(text, /server: https:\/\/cluster\.example\.org:6443[^]*command: shoal[^]*--client-id=shoal/)
     doesNotMatch(text, /client-key|token:/)
+    match(text, /tls-server-name: kubernetes/)
     match(
       await bench.shoal('oidc', 'kubeconfig', '--kubelogin'),
       /oidc-login[^]*--oidc-client-id=shoal[^]*--oidc-extra-scope=groups/,
