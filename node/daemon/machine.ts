@@ -43,7 +43,7 @@ import { Network } from '../network/network.ts'
 import { gatewayOf } from '../network/overlay/ranges.ts'
 import { repairCniFiles } from '../network/overlay/cni-repair.ts'
 import type { Pod } from '../objects/generated/core-v1.ts'
-import { dnsAddressOf } from '../objects/services/fixed-addresses.ts'
+import { clusterDomain, dnsAddressOf } from '../objects/services/fixed-addresses.ts'
 import type { JsonOf } from '../objects/typed-json.ts'
 import type { Peer } from '../peer/peer.ts'
 import { hasUnreadConnections } from '../platform/kernel/tcp-sockets.ts'
@@ -70,7 +70,6 @@ import { agreedRelease } from '../peer/writes/feature-levels.ts'
 import { upgraderOf } from './upgrading/of-peer.ts'
 import type { Upgrader } from '../upgrade/upgrader.ts'
 
-const clusterDomain = 'cluster.local'
 const volatileDirectory = '/run/shoal/kubelet'
 
 /** What everything on top of a peer gets. */
@@ -323,7 +322,7 @@ export async function runMachine(
       cgroupParent: options.cgroupRoot,
       clusterDomain,
       clusterDns: [dnsAddress],
-      capacity: {},
+      capacity: options.maxPods === 0 ? {} : { pods: String(options.maxPods) },
       allowedUnsafeSysctls: options.allowedUnsafeSysctls,
       // It rises with the feature level, while the kubelet runs.
       get version() {

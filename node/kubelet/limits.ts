@@ -228,7 +228,7 @@ export const weightsRetryMs = 10_000
 export const nodeImages = 50
 /** Names of one image in a Node's status. */
 export const nodeImageNames = 5
-/** Pods that a Node takes. */
+/** Pods that a Node takes until --max-pods sets another number. */
 export const podsPerNode = 110
 
 /** Output of an exec probe that is kept for its message. */

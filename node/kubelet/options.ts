@@ -50,6 +50,18 @@ export const kubeletOptions = {
     most: 86_400,
     help: 'How long a node keeps MemoryPressure, DiskPressure or PIDPressure after the shortage ends. With a lower value it accepts Pods sooner, including the one that caused the shortage.',
   },
+  maxPods: {
+    name: 'max-pods',
+    type: 'integer',
+    default: 0,
+    unit: 'Pods',
+    least: 0,
+    // Each node has a /24, whose other addresses are for the bridge, `shoal doctor`, and Pods that are being removed.
+    most: 250,
+    help:
+      "The maximum number of Pods on this node. The node's Pod range, a /24, has room for 250. " +
+      "0 keeps the node's current limit, which is 110 on a new node.",
+  },
   podMaxPids: {
     name: 'pod-max-pids',
     type: 'integer',

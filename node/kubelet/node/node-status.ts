@@ -54,7 +54,6 @@ function capacity(options: NodeOptions, facts: Pick<NodeFacts, 'machine'> & { re
     'ephemeral-storage': kibibytes(facts.diskBytes),
     'hugepages-1Gi': '0',
     'hugepages-2Mi': '0',
-    pods: String(podsPerNode),
     ...options.capacity,
   }
 }
@@ -106,7 +105,9 @@ export function nodeStatus(options: NodeOptions, facts: NodeFacts, old: NodeStat
   const { machine, runtime } = facts
   const platform: Platform = { ...facts, kernel: machine.kernel, rootless: options.rootless }
   // What others advertise in the capacity, Pods may take like the rest (Kubernetes documentation, Advertise Extended Resources for a Node).
-  const amounts = { ...old?.capacity, ...facts.devices.capacity, ...capacity(options, facts) }
+  // The number of Pods stays too, so a daemon that starts without --max-pods does not lower it.
+  const kept = { pods: String(podsPerNode), ...old?.capacity }
+  const amounts = { ...kept, ...facts.devices.capacity, ...capacity(options, facts) }
   return {
     addresses: [...options.addresses.map((address) => ({ type: 'InternalIP', address })), ...facts.place?.addresses ?? [], { type: 'Hostname', address: options.nodeName }],
     capacity: amounts,

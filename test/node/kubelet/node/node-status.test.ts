@@ -47,6 +47,16 @@ describe('kubelet / node / status', () => {
     deepEqual([status.nodeInfo?.containerRuntimeVersion, status.nodeInfo?.kubeletVersion, status.images], ['containerd://1.6', 'v1.32.3+shoal', [{ names: ['a:1'], sizeBytes: 5 }]])
     equal(nodeLabels(options, facts.machine)['kubernetes.io/hostname'], 'n1')
   })
+  it('takes as many Pods as it is told, and keeps that number when it is told none', () => {
+    const told = (pods: string, old?: NodeStatus): NodeStatus =>
+      nodeStatus({ ...options, capacity: { pods } }, facts, old)
+    const raised = told('200', nodeStatus(options, facts, undefined))
+    const statuses = [raised, nodeStatus(options, facts, raised), told('50', raised)]
+    deepEqual(
+      statuses.map(({ capacity, allocatable }) => `${capacity?.['pods']} ${allocatable?.['pods']}`),
+      ['200 200', '200 200', '50 50'],
+    )
+  })
   it('is ready when runtime and network are', () => {
     equal(condition(nodeStatus(options, facts, undefined), 'Ready'), 'True KubeletReady')
     for (const runtime of [{ ...facts.runtime, ready: false }, { ...facts.runtime, networkReady: false }]) equal(condition(nodeStatus(options, { ...facts, runtime }, undefined), 'Ready'), 'False KubeletNotReady')
