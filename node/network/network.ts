@@ -12,13 +12,14 @@ import type { Metrics } from '../base/metrics.ts'
 import type { HealthView, MembershipView } from '../base/views.ts'
 import type { EventRecorder } from '../client/event-recorder.ts'
 import type { Informers } from '../client/informers.ts'
-import { nodes, pods, services } from '../client/resource-types.ts'
+import { configMaps, nodes, pods, services } from '../client/resource-types.ts'
 import { slicesByService } from '../client/slices-by-service.ts'
 import { listeningPorts, socketsAt } from '../platform/kernel/listening-ports.ts'
 import { ClientAddresses } from './clients/keeper.ts'
 import { FollowedZone } from './dns/followed-zone.ts'
 import { isAtFormerPort, whenAtNewPort } from './dns/port.ts'
 import { fencedPods } from '../objects/pods/fence.ts'
+import { customDnsMap } from '../objects/services/custom-dns.ts'
 import { familyOf, podNetworkIpv6 } from '../objects/services/ip-families.ts'
 import { serviceNetworkIpv6 } from '../objects/services/service-ranges.ts'
 import type { EdgeProcess } from './edge-process.ts'
@@ -194,7 +195,7 @@ export class Network implements Startable {
       isGuest: !this.#options.entrances,
     }, this.#options.nodeName)
     // Before the proxy starts, which waits for all first lists: a partial zone must not replace the last daemon's.
-    const zone = new FollowedZone(this.#deps, this.#options.nodeName)
+    const zone = this.#followZone()
     this.#zone = zone
     const edge = required(this.#edge, 'the supervisor of the edge process')
     await this.#moveDns(edge, zone)
@@ -228,6 +229,14 @@ export class Network implements Startable {
     if (this.#stopped) return
     this.#entrances = new Entrances(this.#deps, routing(), this.#options.nodeName, outside, families.map(({ family }) => family))
     await this.#entrances.start()
+  }
+
+  #followZone(): FollowedZone {
+    const { namespace, name } = customDnsMap
+    const customDns = this.#deps.informers.apart(configMaps, { namespace, fieldSelector: `metadata.name=${name}` })
+    customDns.start()
+    this.#endings.push(() => void customDns.stop())
+    return new FollowedZone({ ...this.#deps, customDns }, this.#options.nodeName, this.#options.dnsAddress)
   }
 
   /** Keeps the rules of 0.2.0 until the new DNS server listens. The old one serves until Ingress is handed over, after the new rules. */

@@ -1,10 +1,12 @@
 // ConfigMaps: texts and bytes under keys, which may be frozen for good.
-import { isEqual, isTrue, objectIn } from '../objects/access.ts'
+import { isEqual, isTrue, objectIn, stringIn } from '../objects/access.ts'
 import { configMapKey } from '../objects/names.ts'
+import { customDnsMap, readCustomDns } from '../objects/services/custom-dns.ts'
 import { age, name } from './cells.ts'
 import { byteLength, decodedLength } from './field-checks.ts'
 import { defineKind } from './kind.ts'
 import { dataMostBytes } from './limits.ts'
+import { noEffect } from './no-effect.ts'
 import type { FieldErrors } from './field-errors.ts'
 import type { ConfigMap } from '../objects/generated/core-v1.ts'
 import type { JsonOf } from '../objects/typed-json.ts'
@@ -32,11 +34,28 @@ function validate(errors: FieldErrors, object: JsonOf<ConfigMap>, old: JsonOf<Co
   if (sizeBytes > dataMostBytes) errors.tooManyBytes('[]', dataMostBytes)
 }
 
+/** What of k3s's configuration of CoreDNS the cluster's DNS ignores. */
+function warnings(object: JsonOf<ConfigMap>): readonly string[] {
+  if (stringIn(object, 'metadata', 'namespace') !== customDnsMap.namespace) return []
+  const data = objectIn(object, 'data')
+  const mapName = stringIn(object, 'metadata', 'name')
+  if (mapName === 'coredns' && Object.hasOwn(data, 'NodeHosts'))
+    return [noEffect("k3s's ConfigMap coredns", `put hosts and forwarders into ${customDnsMap.name}`)]
+  if (mapName !== customDnsMap.name) return []
+  return [
+    ...readCustomDns(data).ignored.map(({ key, text, reason }) =>
+      noEffect(text === '' ? `data[${key}]` : `data[${key}]: \`${text}\``, reason),
+    ),
+    ...Object.keys(objectIn(object, 'binaryData')).map((key) => noEffect(`binaryData[${key}]`, 'only data is read')),
+  ]
+}
+
 const count = (object: JsonOf<ConfigMap>): number => Object.keys(objectIn(object, 'data')).length + Object.keys(objectIn(object, 'binaryData')).length
 
 export const configMaps = defineKind({
   key: '/v1/configmaps',
   definition: 'io.k8s.api.core.v1.ConfigMap',
   validate,
+  warnings,
   cells: (object, nowMs) => [name(object), count(object), age(object, nowMs)],
 })

@@ -13,6 +13,7 @@ import type { PersistentVolume, PersistentVolumeClaim, Pod } from '../../objects
 import type { ResourceSlice } from '../../objects/generated/resource-v1.ts'
 import type { VolumeAttachment } from '../../objects/generated/storage-v1.ts'
 import type { JsonObject } from '../../objects/json.ts'
+import { customDnsMap } from '../../objects/services/custom-dns.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
 
 /** A node's request for one Secret. */
@@ -94,12 +95,15 @@ function isForGuests({
   group,
   resource,
   subresource,
+  namespace,
+  name,
 }: Extract<AccessAttributes, { readonly kind: 'resource' }>): boolean {
   if (subresource !== '') return false
   const kind = `${group}/${resource}`
+  const isCustomDns = kind === '/configmaps' && namespace === customDnsMap.namespace && name === customDnsMap.name
   // Admission keeps it to saying how far it is with folders and copies.
   return verb === 'list' || verb === 'watch'
-    ? followedByGuests.has(kind)
+    ? followedByGuests.has(kind) || isCustomDns
     : verb === 'patch' && kind === '/persistentvolumes'
 }
 

@@ -5,14 +5,17 @@ import type { MembershipView } from '../../base/views.ts'
 import { type Informer, together } from '../../client/informer.ts'
 import type { Informers } from '../../client/informers.ts'
 import { keyOf, splitKey } from '../../client/object-cache.ts'
-import { endpointSlices, namespaces, pods, services } from '../../client/resource-types.ts'
+import { endpointSlices, namespaces, nodes, pods, services } from '../../client/resource-types.ts'
 import { slicesByService } from '../../client/slices-by-service.ts'
+import { isEqual } from '../../objects/access.ts'
 import { hasDockerDefaults } from '../../objects/docker/annotations.ts'
-import type { Pod, Service } from '../../objects/generated/core-v1.ts'
+import type { ConfigMap, Pod, Service } from '../../objects/generated/core-v1.ts'
 import type { EndpointSlice } from '../../objects/generated/discovery-v1.ts'
+import { readCustomDns } from '../../objects/services/custom-dns.ts'
 import { addressOfAnnotation, otherNamesAnnotation } from '../../objects/services/dns-names.ts'
 import { endpointsIn, serviceKeys } from '../../objects/services/endpoints.ts'
 import { suspension } from '../proxy/model.ts'
+import { hostsOfNode } from './outer-names.ts'
 import { clientNetworks, networksOf } from './shared-names.ts'
 import { shortNameClients } from './short-names.ts'
 import type { ZoneEntry, ZoneNews } from './zone-copy.ts'
@@ -21,7 +24,24 @@ import { isHeadless } from './zone.ts'
 export interface FollowedZoneDeps {
   readonly informers: Informers
   readonly membership: MembershipView
+  /** Of coredns-custom alone. Nothing waits for its list, which a full peer of 0.3.0 refuses to guests. */
+  readonly customDns?: Informer<ConfigMap>
 }
+
+/** Manifests name the cluster's DNS by this Service, as nginx's `resolver` does. */
+const dnsServiceKey = 'kube-system/kube-dns'
+
+/** What the zone has while no such Service exists. */
+const dnsService = (clusterIP: string): Service => ({
+  metadata: splitKey(dnsServiceKey),
+  spec: {
+    clusterIP,
+    ports: [
+      { name: 'dns', port: 53, protocol: 'UDP' },
+      { name: 'dns-tcp', port: 53, protocol: 'TCP' },
+    ],
+  },
+})
 
 /** Metadata is most of a Service's bytes, and little of it is in answers. */
 function forAnswers({ metadata, spec = {} }: Service): Service {
@@ -36,6 +56,7 @@ function forAnswers({ metadata, spec = {} }: Service): Service {
 export class FollowedZone {
   readonly #deps: FollowedZoneDeps
   readonly #self: string
+  readonly #dnsService: Service | undefined
   readonly #slicesOf: (key: string) => readonly EndpointSlice[]
   /** Keys of what has changed since the last news. */
   readonly #changed = { services: new Set<string>(), namespaces: new Set<string>() }
@@ -46,13 +67,15 @@ export class FollowedZone {
   #version = 0
 
   /** `self`: name of this node. */
-  constructor(deps: FollowedZoneDeps, self: string) {
+  constructor(deps: FollowedZoneDeps, self: string, dnsAddress?: string) {
     this.#deps = deps
     this.#self = self
+    this.#dnsService = dnsAddress === undefined ? undefined : dnsService(dnsAddress)
     this.#slicesOf = slicesByService(deps.informers)
     // Asked for now, so that who waits for the first lists waits for these.
     deps.informers.of(services)
     deps.informers.of(namespaces)
+    deps.informers.of(nodes)
     this.#ownPods = deps.informers.of(pods, `spec.nodeName=${self}`)
   }
 
@@ -73,20 +96,28 @@ export class FollowedZone {
   whole(): ZoneNews {
     const { informers } = this.#deps
     const ofSlices = informers.of(endpointSlices).cache.list().flatMap(serviceKeys)
-    const keys = new Set([...informers.of(services).cache.keys(), ...ofSlices])
-    return { ...this.#newsOf(keys, informers.of(namespaces).cache.keys()), isWhole: true, ...this.#clients() }
+    const keys = new Set([...informers.of(services).cache.keys(), ...ofSlices, dnsServiceKey])
+    const news = this.#newsOf(keys, informers.of(namespaces).cache.keys())
+    return { ...news, isWhole: true, ...this.#clients(), ...this.#outerNames() }
   }
 
   /** Calls `tell` once for each burst of changes, until the result is called. */
   follow(tell?: (news: ZoneNews) => void): () => void {
-    const { informers, membership } = this.#deps
+    const { informers, membership, customDns } = this.#deps
     const due = this.#changed
+    const ending = new AbortController()
     let isQueued = false
     let areClientsDue = false
+    let areOuterNamesDue = false
     const flush = (): void => {
       isQueued = false
-      tell?.({ ...this.#newsOf(due.services, due.namespaces), ...(areClientsDue ? this.#clients() : {}) })
+      tell?.({
+        ...this.#newsOf(due.services, due.namespaces),
+        ...(areClientsDue ? this.#clients() : {}),
+        ...(areOuterNamesDue ? this.#outerNames() : {}),
+      })
       areClientsDue = false
+      areOuterNamesDue = false
       due.services.clear()
       due.namespaces.clear()
     }
@@ -100,7 +131,20 @@ export class FollowedZone {
       areClientsDue = true
       changed(due.services, [])
     }
+    const outerNamesChanged = (): void => {
+      if (ending.signal.aborted) return
+      areOuterNamesDue = true
+      changed(due.services, [])
+    }
+    // An empty list brings no change, though the ConfigMap may have been deleted while no daemon ran.
+    void customDns?.whenSynced().then(outerNamesChanged)
     return together(
+      () => ending.abort(),
+      customDns?.onChange(outerNamesChanged) ?? (() => undefined),
+      informers.of(nodes).onChange(({ kind, object, previous }) => {
+        const isSame = previous !== undefined && isEqual(hostsOfNode(previous), hostsOfNode(object))
+        if (kind === 'deleted' || !isSame) outerNamesChanged()
+      }),
       this.#ownPods.onChange(({ kind, object }) => {
         if (kind === 'deleted') this.#starting.delete(object.metadata.uid ?? '')
         if (hasDockerDefaults(object)) this.#clientsChanged()
@@ -121,6 +165,12 @@ export class FollowedZone {
     return { clients, networks: clientNetworks(byAddress) }
   }
 
+  #outerNames(): Pick<ZoneNews, 'nodes' | 'custom'> {
+    const { informers, customDns } = this.#deps
+    const custom = customDns?.hasSynced() === true ? readCustomDns(customDns.cache.list()[0]?.data ?? {}) : undefined
+    return { nodes: informers.of(nodes).cache.list().flatMap(hostsOfNode), custom }
+  }
+
   #newsOf(keys: Iterable<string>, names: Iterable<string>): ZoneNews {
     const { informers, membership } = this.#deps
     const { cache } = informers.of(namespaces)
@@ -134,7 +184,8 @@ export class FollowedZone {
 
   #entryOf(key: string): ZoneEntry {
     const { namespace = '', name } = splitKey(key)
-    const service = this.#deps.informers.of(services).cache.get(key)
+    const stored = this.#deps.informers.of(services).cache.get(key)
+    const service = stored ?? (key === dnsServiceKey ? this.#dnsService : undefined)
     const slices = this.#slicesOf(key).filter((slice) => this.#isInAnswers(slice))
     return {
       namespace,

@@ -13,6 +13,7 @@ import {
 } from '../limits.ts'
 import { Listeners } from '../listeners.ts'
 import { dnsAnswers } from '../metrics.ts'
+import type { OuterNames } from './outer-names.ts'
 import { answerSharedName } from './shared-names.ts'
 import { answerShortName } from './short-names.ts'
 import { shortened } from './shortened.ts'
@@ -20,7 +21,7 @@ import { codeMask, DnsUpstreams } from './upstreams.ts'
 import { answer, type DnsRecord, type ZoneAnswer, type ZoneView } from './zone.ts'
 
 export interface DnsDeps {
-  readonly view: () => ZoneView
+  readonly view: () => ZoneView & { readonly outerNames?: OuterNames }
   /** Another number whenever what the view shows may have changed: answers from before are not given again. */
   readonly version: () => number
   readonly clock: Clock
@@ -213,12 +214,17 @@ export class DnsServer {
         return send(this.#remembered(message, encode(query, authoritative, result.records.map(toAnswer), result.additional.map(toAnswer), result.records.length === 0 ? [this.#authority()] : []), result.records))
       case 'missing':
         return send(this.#remembered(message, encode(query, authoritative | nameError, [], [], [this.#authority()]), []))
-      case 'outside':
+      case 'outside': {
         // So asks the resolver of a Pod that has DNS servers of its own.
         if (!wantsRecursion(query) && this.#deps.view().namespaceOfClient?.(client) !== undefined)
           return send(encode(query, packet.RECURSION_AVAILABLE | refused, []))
+        // It is not remembered, since a short name comes first for some clients.
+        const host = this.#deps.view().outerNames?.answer(question)
+        if (host !== undefined)
+          return void this.#follow(query, question.type, host, isLongFine).then(send).catch(failed)
         // Also what is too long for UDP and cannot be read, so that it cannot be cut.
         this.#forward(message, query, isLongFine).then(send).catch(failed)
+      }
     }
   }
 
@@ -234,6 +240,7 @@ export class DnsServer {
       const name = aliasIn(step, type)
       if (name === undefined) break
       step = answer(this.#deps.view(), { name, type })
+      if (step.kind === 'outside') step = this.#deps.view().outerNames?.answer({ name, type }) ?? step
       if (step.kind !== 'outside') continue
       const asked: Packet = { type: 'query', id: query.id ?? 0, flags: packet.RECURSION_DESIRED, questions: [{ type, name }] }
       const reply = packet.decode(await this.#forward(packet.encode(asked), asked, isLongFine))
@@ -290,7 +297,10 @@ export class DnsServer {
   }
 
   async #forward(message: Buffer, query: Packet, isLongFine: boolean): Promise<Buffer> {
-    const reply = await this.#upstreams.ask(message, isLongFine)
+    const custom = this.#deps.view().outerNames?.serversFor(query.questions?.[0]?.name ?? '')
+    // A query to this server's own address would come back for ever.
+    const others = custom?.filter(({ address }) => address !== this.#options.address)
+    const reply = await this.#upstreams.ask(message, isLongFine, others)
     this.#answers.add({ source: reply === undefined ? 'error' : 'upstream' })
     return reply ?? encode(query, packet.RECURSION_AVAILABLE | serverFailure, [])
   }

@@ -5,6 +5,7 @@ import { createSocket } from 'node:dgram'
 import { connect } from 'node:net'
 import packet from 'dns-packet'
 import type { Clock } from '../../base/clock.ts'
+import type { NameServer } from '../../objects/services/custom-dns.ts'
 import { dnsForwardsInFlight, dnsForwardTimeoutMs, dnsSilentKeptMs, dnsSilentTimeoutMs, dnsUpstreamsFreshMs } from '../limits.ts'
 
 export interface UpstreamsOptions {
@@ -40,22 +41,24 @@ export class DnsUpstreams {
     return this.#underWay === 0
   }
 
-  /** The first answer, else the last failure, or undefined. `isLongFine`: the asker takes more than fits into a packet. */
-  async ask(message: Buffer, isLongFine: boolean): Promise<Buffer | undefined> {
+  /**
+   * The first answer, else the last failure, or undefined. `isLongFine`: the asker takes more than fits into a packet.
+   * `servers` take the place of the machine's.
+   */
+  async ask(message: Buffer, isLongFine: boolean, servers?: readonly NameServer[]): Promise<Buffer | undefined> {
     if (this.#underWay >= dnsForwardsInFlight) return undefined
     this.#underWay++
     try {
-      return await this.#askInOrder(message, isLongFine)
+      return await this.#askInOrder(servers ?? this.#inOrder(), message, isLongFine)
     } finally {
       this.#underWay--
     }
   }
 
-  async #askInOrder(message: Buffer, isLongFine: boolean): Promise<Buffer | undefined> {
-    const { port } = this.#options
+  async #askInOrder(servers: readonly NameServer[], message: Buffer, isLongFine: boolean): Promise<Buffer | undefined> {
     const newlySilent: string[] = []
     let failure: Buffer | undefined
-    for (const address of this.#inOrder()) {
+    for (const { address, port } of servers) {
       const wasSilent = this.#clock.bootMs() < (this.#silentUntilMs.get(address) ?? 0)
       const question = address === this.#options.withoutRecursion ? nonRecursive(message) : message
       const reply = await overUdp(address, port, question, wasSilent ? dnsSilentTimeoutMs : dnsForwardTimeoutMs)
@@ -74,14 +77,14 @@ export class DnsUpstreams {
       return isCut && isLongFine ? (await overTcp(address, port, question)) ?? reply : reply
     }
     // A slow resolver is better than none.
-    if (failure === undefined) this.#silentUntilMs.clear()
+    if (failure === undefined) for (const { address } of servers) this.#silentUntilMs.delete(address)
     return failure
   }
 
-  #inOrder(): readonly string[] {
+  #inOrder(): readonly NameServer[] {
     const nowMs = this.#clock.bootMs()
     if (this.#known === undefined || nowMs - this.#known.readMs > dnsUpstreamsFreshMs) this.#known = { addresses: this.#options.read(), readMs: nowMs }
-    return this.#known.addresses
+    return this.#known.addresses.map((address) => ({ address, port: this.#options.port }))
   }
 }
 

@@ -3,8 +3,10 @@ import { isolated } from '../../base/exceptions.ts'
 import { keyOf } from '../../client/object-cache.ts'
 import type { Service } from '../../objects/generated/core-v1.ts'
 import type { EndpointSlice } from '../../objects/generated/discovery-v1.ts'
+import type { CustomDns, Host } from '../../objects/services/custom-dns.ts'
 import { endpointsIn } from '../../objects/services/endpoints.ts'
 import { type Suspension, trusted } from '../proxy/model.ts'
+import { OuterNames } from './outer-names.ts'
 import { networksOf } from './shared-names.ts'
 import { clusterAddresses, isHeadless, type ZoneView } from './zone.ts'
 
@@ -28,6 +30,10 @@ export interface ZoneNews {
   readonly clients?: ReadonlyMap<string, string> | undefined
   /** Comes with `clients`: the networks that they share with other projects. */
   readonly networks?: ReadonlyMap<string, readonly string[]> | undefined
+  /** The names of all nodes. Undefined: the same as before. */
+  readonly nodes?: readonly Host[] | undefined
+  /** Undefined: the same as before, also in a whole zone. */
+  readonly custom?: CustomDns | undefined
 }
 
 function addressesOf({ service, slices }: ZoneEntry): readonly string[] {
@@ -50,6 +56,9 @@ export class ZoneCopy implements ZoneView {
   /** The Services on shared networks, by their name without the namespace. */
   readonly #shared = new Map<string, readonly Service[]>()
   #suspension: Suspension = { nodes: new Set(), odd: false }
+  #nodes: readonly Host[] = []
+  #custom: CustomDns = { hosts: [], forwarders: new Map() }
+  outerNames = new OuterNames(this.#nodes, this.#custom)
 
   /** `self`: name of this node. */
   constructor(self: string, domain: string) {
@@ -57,12 +66,15 @@ export class ZoneCopy implements ZoneView {
     this.domain = domain
   }
 
-  apply({ isWhole, entries, namespaces, suspension, clients, networks }: ZoneNews): void {
+  apply({ isWhole, entries, namespaces, suspension, clients, networks, nodes, custom }: ZoneNews): void {
     this.version++
     if (isWhole) for (const known of [this.#entries, this.#byAddress, this.#namespaces, this.#shared]) known.clear()
     this.#suspension = suspension
     this.#clients = clients ?? this.#clients
     if (clients !== undefined) this.#networks = networks ?? new Map()
+    this.#nodes = nodes ?? this.#nodes
+    this.#custom = custom ?? this.#custom
+    if (nodes !== undefined || custom !== undefined) this.outerNames = new OuterNames(this.#nodes, this.#custom)
     for (const [name, exists] of namespaces) {
       if (exists) this.#namespaces.add(name)
       else this.#namespaces.delete(name)

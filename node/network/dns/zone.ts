@@ -46,7 +46,8 @@ interface NamedAddress {
 
 const dashed = (address: string): string => address.replaceAll(/[.:]/g, '-')
 const addressRecord = (name: string, address: string): DnsRecord => ({ type: familyOf(address) === 'IPv4' ? 'A' : 'AAAA', name, data: address })
-const addressRecords = (name: string, type: string, addresses: readonly string[]): readonly DnsRecord[] =>
+/** The records of this type for these addresses. */
+export const addressRecords = (name: string, type: string, addresses: readonly string[]): readonly DnsRecord[] =>
   addresses.map((address) => addressRecord(name, address)).filter((record) => record.type === type)
 
 /** Addresses of a headless Service: ready ones (or all that are published), those of suspected peers subtracted. */
@@ -153,12 +154,15 @@ function answerService(view: ZoneView, name: string, type: string, labels: reado
 }
 
 /** The address that a reverse name asks about: octets (RFC 1035, section 3.5) or hexadecimal digits (RFC 3596, section 2.5), the last first. */
-function reversedAddress(name: string): string {
+export function reversedAddress(name: string): string {
   const parts = name.split('.').slice(0, -2).reverse()
   if (!name.endsWith('.ip6.arpa')) return parts.join('.')
   const number = addressNumber(parts.join('').replaceAll(/.{4}(?=.)/g, '$&:'))
   return number === undefined ? '' : addressText(number)
 }
+
+/** Whether a name in lower case stands for an address. */
+export const isReverseName = (name: string): boolean => name.endsWith('.in-addr.arpa') || name.endsWith('.ip6.arpa')
 
 function answerReverse(view: ZoneView, name: string): ZoneAnswer {
   const address = reversedAddress(name)
@@ -175,7 +179,7 @@ function answerReverse(view: ZoneView, name: string): ZoneAnswer {
 /** The answer to one question. Names come without the last dot, in any case. */
 export function answer(view: ZoneView, question: { readonly name: string; readonly type: string }): ZoneAnswer {
   const name = question.name.toLowerCase()
-  if (name.endsWith('.in-addr.arpa') || name.endsWith('.ip6.arpa')) return answerReverse(view, name)
+  if (isReverseName(name)) return answerReverse(view, name)
   if (name !== view.domain && !name.endsWith(`.${view.domain}`)) return { kind: 'outside' }
   const labels = name.slice(0, -view.domain.length).split('.').filter((label) => label !== '')
   const kind = labels.at(-1)

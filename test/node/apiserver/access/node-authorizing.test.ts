@@ -281,7 +281,10 @@ describe('apiserver / node authorizing', () => {
       followed.flatMap(() => ['yes', 'yes']),
     )
     equal(asGuest('patch /persistentvolumes /volume-far'), 'yes')
+    equal(asGuest('watch /configmaps kube-system/coredns-custom'), 'yes')
     const others = [
+      ...['kube-system/', 'kube-system/other', 'ns0/coredns-custom'].map((place) => `list /configmaps ${place}`),
+      'patch /configmaps kube-system/coredns-custom',
       ...followed.flatMap((kind) => ['deletecollection', 'impersonate'].map((verb) => `${verb} ${kind} /`)),
       ...[
         '/secrets',
