@@ -109,6 +109,9 @@ start() {
   if [ "${SHOAL_KVM:-}" = 1 ] && [ "$architecture" = "$(dpkg --print-architecture)" ]; then
     accelerator=kvm processor=host clock=()
   fi
+  # With room for only one processor, QEMU 7.2 leaves out memory barriers, and its disk can miss a request for good.
+  local cores=${CORES:-2}
+  [ "$cores" != 1 ] || cores=1,maxcpus=2
   for m in "$@"; do
     [ -e "$m.disk" ] || disk_of "$m" root
     ip -n "$space" tuntap add "$m" mode tap 2> /dev/null || true
@@ -125,7 +128,7 @@ start() {
     # The cloud kernel has NVMe built in, so it needs no initrd.
     "${clock[@]}" ip netns exec "$space" "$emulator" -nodefaults -daemonize -pidfile "$m.pid" \
       -display none -serial "file:$m.console" \
-      -machine "$board" -accel "$accelerator" -cpu "$processor" -smp "${CORES:-2}" -m "${MEMORY:-2048}" \
+      -machine "$board" -accel "$accelerator" -cpu "$processor" -smp "$cores" -m "${MEMORY:-2048}" \
       -kernel "$kernel" "${emulator_options[@]}" \
       -append "root=/dev/nvme0n1 rw console=$console quiet systemd.hostname=$m $quick" \
       -drive "file=$m.disk,format=raw,if=none,id=disk,cache=unsafe" -device nvme,drive=disk,serial=disk "${second[@]}" \
