@@ -60,7 +60,10 @@ export interface RealServer extends ControlPlane {
 }
 
 /** Resolves when the server is ready; with `controllers` the controller manager and the scheduler run too. */
-export async function startRealServer({ controllers = false } = {}): Promise<RealServer> {
+export async function startRealServer({
+  controllers = false,
+  services = earlierNetwork.services,
+} = {}): Promise<RealServer> {
   process.env['PATH'] = [dirname(condaProgram('kube-apiserver')), process.env['PATH']].join(delimiter)
   const versions = [...new Set(earlierVersions.values())].map((version) => `${version}=true`)
   const flags = [
@@ -68,7 +71,7 @@ export async function startRealServer({ controllers = false } = {}): Promise<Rea
     '--runtime-config',
     versions.join(','),
     '--service-cluster-ip-range',
-    `${earlierNetwork.services},${serviceNetworkIpv6}`,
+    `${services},${serviceNetworkIpv6}`,
   ]
   const plane = await startControlPlane({ replicas: 1, controllers, flags })
   const server = new Server(readFileSync(plane.kubeconfig, 'utf8'))

@@ -59,6 +59,7 @@ export const declaredPackages: Readonly<Record<string, readonly string[]>> = {
   'e2e-clocks.long': ['faketime'],
   'e2e-conda-docker': ['docker.io'],
   'e2e-conda-from-docker': [...sshServer, 'docker.io'],
+  'e2e-conda-from-k3s': [...sshServer, 'jq'],
   'e2e-conda-ingress': ['haproxy'],
   'e2e-conda-labels': ['docker.io'],
   'e2e-conda-proxy': ['sudo', 'tinyproxy-bin'],

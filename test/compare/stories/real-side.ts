@@ -4,7 +4,7 @@ import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { httpTransport, type HttpTransportOptions } from '../../../node/client/http-transport.ts'
 import { condaProgram } from '../../support/conda.ts'
-import { gates, startRealServer } from '../real-server.ts'
+import { gates, type RealServer, startRealServer } from '../real-server.ts'
 import { Side } from './side.ts'
 
 const loopFlags = [
@@ -46,15 +46,22 @@ function connectionOf(kubeconfig: string): HttpTransportOptions {
   return { servers: [field('server')], ca, certificate, key }
 }
 
+function startLoop(plane: RealServer, program: string, flags: readonly string[]): ChildProcess {
+  return spawn('setpriv', ['--pdeathsig', 'KILL', condaProgram(program), ...loopFlags, ...gateFlags, ...flags], {
+    cwd: plane.folder,
+    stdio: 'ignore',
+  })
+}
+
+/** Starts kube-controller-manager for a cluster without kubelets. The caller kills it. */
+export function startRealControllers(plane: RealServer, ...flags: readonly string[]): ChildProcess {
+  return startLoop(plane, 'kube-controller-manager', [...controllerFlags, ...flags])
+}
+
 /** The caller stops it. */
 export async function startRealSide(): Promise<Side> {
   const plane = await startRealServer()
-  const start = (program: string, flags: readonly string[]): ChildProcess =>
-    spawn('setpriv', ['--pdeathsig', 'KILL', condaProgram(program), ...loopFlags, ...gateFlags, ...flags], {
-      cwd: plane.folder,
-      stdio: 'ignore',
-    })
-  const loops = [start('kube-controller-manager', controllerFlags), start('kube-scheduler', [])]
+  const loops = [startRealControllers(plane), startLoop(plane, 'kube-scheduler', [])]
   const transport = httpTransport(connectionOf(readFileSync(plane.kubeconfig, 'utf8')))
   const side = new Side(transport, async () => {
     await Promise.all(loops.filter((loop) => loop.kill('SIGKILL')).map((loop) => once(loop, 'exit')))
