@@ -2,7 +2,7 @@
 // It refuses nothing, so that a dry run of a whole cluster's manifests lists all differences.
 import { objectIn, objectsIn, stringIn } from '../../objects/access.ts'
 import { type Marked, unhonouredOn } from '../../objects/foreign/annotations.ts'
-import { foreignGroup, type ForeignKinds, foreignKindText } from '../../objects/foreign/kinds.ts'
+import { foreignGroup, foreignKindText } from '../../objects/foreign/kinds.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import type { AdmissionPlugin, AdmissionRequest, AdmissionWorld } from './types.ts'
 
@@ -16,8 +16,8 @@ const markedOf = (object: JsonObject): Marked => ({
   spec: { type: stringIn(object, 'spec', 'type'), loadBalancerClass: stringIn(object, 'spec', 'loadBalancerClass') },
 })
 
-/** Whether a workload of the cluster has the controller's image. */
-export function isInstalled({ image }: ForeignKinds, world: AdmissionWorld): boolean {
+/** Whether a workload of the cluster has such an image. */
+export function isInstalled(image: RegExp, world: AdmissionWorld): boolean {
   return ['deployments', 'daemonsets', 'statefulsets']
     .flatMap((resource) => [...world.all('apps', resource)])
     .flatMap((workload) => objectsIn(workload, 'spec', 'template', 'spec', 'containers'))
@@ -38,7 +38,7 @@ export const foreignSettings: AdmissionPlugin = {
     // Without a definition kubectl sends no object of the kind, so a dry run can only warn of the definition.
     const isDefinition = definition.kind === 'CustomResourceDefinition'
     const foreign = foreignGroup(isDefinition ? stringIn(object, 'spec', 'group') : definition.group)
-    const ofKind = foreign === undefined || isInstalled(foreign, world) ? [] : [foreignKindText(foreign)]
+    const ofKind = foreign === undefined || isInstalled(foreign.image, world) ? [] : [foreignKindText(foreign)]
     warnAbout(request, [...ofKind, ...unhonouredOn(definition.kind, markedOf(object)).map(({ text }) => text)])
     return object
   },

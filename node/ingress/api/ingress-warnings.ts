@@ -1,7 +1,7 @@
 // Tells whoever writes an Ingress or an IngressClass which annotations are not honoured, and whether routes answer 503
 // for them; and whoever writes a Service, if no Ingress may follow its external name. It refuses nothing: a Secret may
 // come later, and a chart must stay installable while its values are put right.
-import { foreignGroup } from '../../objects/foreign/kinds.ts'
+import { proxyImages } from '../../objects/foreign/kinds.ts'
 import type { Namespace, Secret, Service } from '../../objects/generated/core-v1.ts'
 import type { Ingress, IngressClass } from '../../objects/generated/networking-v1.ts'
 import { externalNameOf, externalNameRefusal } from '../model/ingress/destinations.ts'
@@ -44,10 +44,10 @@ async function ofOwn(
   return [...objectionsTo(ingress, { classes, secret }).map(objectionText), ...faults.map(({ message }) => message)]
 }
 
-/** k3s's class often comes along with exported Ingresses, and without its controller. */
+/** A class often comes along with exported Ingresses, and without its controller. */
 function lacksController({ spec }: IngressClass, world: AdmissionWorld): boolean {
-  const foreign = foreignGroup(spec?.controller?.split('/')[0] ?? '')
-  return foreign !== undefined && !isInstalled(foreign, world)
+  const image = proxyImages.get(spec?.controller ?? '')
+  return image !== undefined && !isInstalled(image, world)
 }
 
 async function ofIngress(ingress: Ingress, world: AdmissionWorld): Promise<readonly string[]> {

@@ -12,19 +12,24 @@ export interface ForeignKinds {
   readonly instead: string
 }
 
-/** Traefik also serves the Ingresses of its class. */
-export const traefikKinds: ForeignKinds = {
-  groups: ['traefik.io', 'traefik.containo.us'],
-  kinds: ['ingressroute', 'ingressroutetcp', 'ingressrouteudp', 'middleware', 'middlewaretcp', 'traefikservice'],
-  controller: 'Traefik',
-  image: /(^|[/-])traefik([:@]|$)/,
-  instead:
-    'Replace an IngressRoute with an Ingress or HTTPRoute, one for TCP or UDP with a TCPRoute, UDPRoute or ' +
-    'LoadBalancer Service, and a Middleware with Ingress annotations. Or install Traefik',
-}
+const traefikImage = /(^|[/-])traefik([:@]|$)/
+
+/** Fits the names of a proxy's images, by the `spec.controller` of its IngressClass. */
+export const proxyImages: ReadonlyMap<string, RegExp> = new Map([
+  ['traefik.io/ingress-controller', traefikImage],
+  ['k8s.io/ingress-nginx', /ingress-nginx|nginx-ingress/],
+])
 
 const all: readonly ForeignKinds[] = [
-  traefikKinds,
+  {
+    groups: ['traefik.io', 'traefik.containo.us'],
+    kinds: ['ingressroute', 'ingressroutetcp', 'ingressrouteudp', 'middleware', 'middlewaretcp', 'traefikservice'],
+    controller: 'Traefik',
+    image: traefikImage,
+    instead:
+      'Replace an IngressRoute with an Ingress or HTTPRoute, one for TCP or UDP with a TCPRoute, UDPRoute or ' +
+      'LoadBalancer Service, and a Middleware with Ingress annotations. Or install Traefik',
+  },
   {
     groups: ['helm.cattle.io'],
     kinds: ['helmchart', 'helmchartconfig'],

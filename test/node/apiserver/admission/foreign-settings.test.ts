@@ -24,10 +24,10 @@ describe('apiserver / admission / foreign settings', function () {
   }
   const ofService = (metadata: JsonObject, spec: JsonObject = {}): Promise<string> =>
     warnings(`${core}/services`, { metadata: { name: 'web', ...metadata }, spec: { ports: [{ port: 80 }], ...spec } })
-  const ofIngress = (annotations: JsonObject = {}): Promise<string> =>
+  const ofIngress = (annotations: JsonObject = {}, ingressClassName = 'traefik'): Promise<string> =>
     warnings(`${networking}/namespaces/default/ingresses`, {
       metadata: { name: 'web', annotations },
-      spec: { ingressClassName: 'traefik', defaultBackend: { service: { name: 'web', port: { number: 80 } } } },
+      spec: { ingressClassName, defaultBackend: { service: { name: 'web', port: { number: 80 } } } },
     })
 
   it('names the object, the annotation and what is closed', async () => {
@@ -80,6 +80,12 @@ describe('apiserver / admission / foreign settings', function () {
   it('warns of an external name that no Ingress may follow', async () => {
     match(await ofService({}, { type: 'ExternalName', externalName: 'localhost' }), /ExternalName localhost answer 503/)
     equal(await ofService({}, { type: 'ExternalName', externalName: 'nas.example.test' }), '')
+  })
+
+  it('says nothing of the Ingress of a proxy that it does not know', async () => {
+    const ofClass = { metadata: { name: 'other' }, spec: { controller: 'example.test/proxy' } }
+    await write(api, 'POST', `${networking}/ingressclasses`, ofClass)
+    equal(await ofIngress({ [`${traefik}/router.middlewares`]: 'password@file' }, 'other'), '')
   })
 
   it('names the way for the class and the kinds of Traefik, until Traefik is installed', async () => {
