@@ -2,9 +2,10 @@
 import type { Client } from '../../../client/client.ts'
 import { ifNotFound, ifOutOfReach } from '../../../client/errors.ts'
 import { persistentVolumeClaims, persistentVolumes, pods } from '../../../client/resource-types.ts'
-import type { PersistentVolumeClaim, Pod } from '../../../objects/generated/core-v1.ts'
+import type { PersistentVolume, PersistentVolumeClaim, Pod } from '../../../objects/generated/core-v1.ts'
 import { isPodTerminal } from '../../../objects/pods/lifecycle.ts'
 import { claimKeysOf } from '../../../objects/volumes/claims.ts'
+import { importedFolderOf } from '../../../objects/volumes/imported.ts'
 import { confirmed, type YesFlag, yesFlag } from '../../confirming.ts'
 import { badArgument, notReady } from '../../errors.ts'
 import { type ClientCall, usingClient } from '../../kube-client.ts'
@@ -22,8 +23,7 @@ interface Doomed {
   readonly claim: PersistentVolumeClaim
   /** They have ended, and still keep the claim from being deleted. */
   readonly endedPods: readonly Pod[]
-  /** The reclaim policy keeps its PersistentVolume. */
-  readonly isRetained: boolean
+  readonly volume: PersistentVolume | undefined
 }
 
 const namesOf = (some: readonly Pod[]): readonly string[] => some.map(({ metadata }) => metadata.name ?? '')
@@ -44,15 +44,20 @@ async function examine(client: Client, key: string): Promise<Doomed> {
     volumeName === ''
       ? undefined
       : await client.resource(persistentVolumes).get(volumeName).catch(ifOutOfReach(undefined))
-  return { key, claim, endedPods: users, isRetained: volume?.spec?.persistentVolumeReclaimPolicy === 'Retain' }
+  return { key, claim, endedPods: users, volume }
 }
 
-function linesOf({ key, claim, endedPods, isRetained }: Doomed): readonly string[] {
-  const fate = isRetained
-    ? `Its data stays in the PersistentVolume ${claim.spec?.volumeName}, whose reclaim policy is Retain.`
+function fateOf(volume: PersistentVolume | undefined): string {
+  const imported = volume && importedFolderOf(volume)
+  if (imported !== undefined) return `Its data stays in ${imported.path} on ${imported.node}, until you remove it.`
+  return volume?.spec?.persistentVolumeReclaimPolicy === 'Retain'
+    ? `Its data stays in the PersistentVolume ${volume.metadata.name}, whose reclaim policy is Retain.`
     : '`shoal undo` can restore its data only while the disk has space to keep it.'
+}
+
+function linesOf({ key, volume, endedPods }: Doomed): readonly string[] {
   const ended = `These containers have ended, and are deleted with it: ${namesOf(endedPods).join(', ')}`
-  return [`${key} will be deleted. ${fate}`, ...(endedPods.length === 0 ? [] : [ended])]
+  return [`${key} will be deleted. ${fateOf(volume)}`, ...(endedPods.length === 0 ? [] : [ended])]
 }
 
 /** Resolves when the claim is gone. A uid keeps an object that was created meanwhile from being deleted instead. */

@@ -7,7 +7,7 @@ import { createClient } from '../../../../../node/client/client.ts'
 import { answering } from '../../../../integration/guards/guard.ts'
 import { FakeApi, settle } from '../../../../support/api/fake-api.ts'
 import { TestCommand } from '../../../../support/cli/command.ts'
-import { makeClaim, makeVolume } from '../../../../support/volumes/volume-fixtures.ts'
+import { importedVolume, makeClaim, makeVolume } from '../../../../support/volumes/volume-fixtures.ts'
 
 const claims = '/api/v1/namespaces/default/persistentvolumeclaims'
 const pods = '/api/v1/namespaces/default/pods'
@@ -61,6 +61,13 @@ describe('cli / verbs / volumes / deleting', () => {
     api.put('/api/v1/persistentvolumes', makeVolume('a', { persistentVolumeReclaimPolicy: 'Retain' }))
     await run(['default/a'])
     match(said.join('\n'), /stays in the PersistentVolume a,.*\ndefault\/a is deleted\.$/)
+  })
+
+  it('says that an imported volume keeps its folder', async () => {
+    api.put('/api/v1/persistentvolumes', importedVolume())
+    api.put(claims, makeClaim({ volumeName: 'pv' }, { finalizers: [] }))
+    await run(['default/data'])
+    match(said.join('\n'), /Its data stays in \/storage\/pv on n1/)
   })
 
   it('deletes nothing if one claim is in use or missing, or the answer is another', async () => {
