@@ -1,6 +1,7 @@
 // Why a Service does not answer: its address, its selector, its Pods, their ports, and the policies before them. Which
 // endpoints it has is read from its EndpointSlices, as the proxies do. Pure.
 import { broken, note, waiting } from '../base/findings/finding.ts'
+import { unhonouredOn } from '../objects/foreign/annotations.ts'
 import type { ContainerPort, Pod, PodTemplateSpec, Service, ServicePort } from '../objects/generated/core-v1.ts'
 import type { EndpointSlice } from '../objects/generated/discovery-v1.ts'
 import { containsLabels } from '../objects/pods/label-match.ts'
@@ -76,6 +77,12 @@ function addressCauses(service: Service, world: World): readonly Cause[] {
     ),
   ]
 }
+
+/** Routes that are closed are a fault of their Ingress or Gateway: another proxy may serve the Service. */
+const annotationCauses = (service: Service): readonly Cause[] =>
+  unhonouredOn('Service', service).map(({ text, closesAddress }) =>
+    (closesAddress ? broken : note)('annotation-invalid', text),
+  )
 
 /** A selector that chooses nothing is misspelt, or the workload that it means has no Pods. */
 function noPodCause(service: Service, selector: Labels, world: World): Cause {
@@ -244,7 +251,7 @@ export function whyService(service: Service, world: World, proxiedPort?: Service
   const isProxied = proxiedPort !== undefined
   const causes = [
     ...finalizerCauses(kinds.services, service, world.nowMs),
-    ...(isProxied ? [] : addressCauses(service, world)),
+    ...(isProxied ? [] : [...annotationCauses(service), ...addressCauses(service, world)]),
     ...endpointCauses({ service, ports, slices, isProxied }, world),
   ]
   const endpoints =

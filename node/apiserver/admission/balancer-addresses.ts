@@ -5,9 +5,9 @@ import { controllersUser } from '../../identity/users.ts'
 import { objectsIn, stringIn } from '../../objects/access.ts'
 import type { Service } from '../../objects/generated/core-v1.ts'
 import type { JsonObject } from '../../objects/json.ts'
-import { anyAddress, requestedAddress, takenAddresses } from '../../objects/services/address-choice.ts'
+import { anyAddress, isInPool, requestedAddress, takenAddresses } from '../../objects/services/address-choice.ts'
 import type { AddressPool } from '../../objects/services/address-pool.ts'
-import { requestFault, requestsOf } from '../../objects/services/address-requests.ts'
+import { requestedPool, requestFault, requestsOf } from '../../objects/services/address-requests.ts'
 import { sharingObstacle } from '../../objects/services/address-sharing.ts'
 import { familiesOf } from '../../objects/services/ip-families.ts'
 import { addressesOf, isOwnBalancer, ownAddressesOf } from '../../objects/services/load-balancer.ts'
@@ -46,9 +46,10 @@ function waits(service: Service, services: readonly Service[], world: AdmissionW
   const pools = [...world.all('shoal.dev', 'addresspools')].map(typed<AddressPool>)
   const held = addressesOf(service)
   const requests = requestsOf(service)
+  const named = requestedPool(service)
   const choices =
-    requests.length === 0 && held.length === 0
-      ? familiesOf(service).map((family) => anyAddress(family, pools, taken))
+    requests.length === 0 && !held.some((address) => isInPool(address, named, pools))
+      ? familiesOf(service).map((family) => anyAddress(family, pools, taken, [], named))
       : requests.filter(({ address }) => !held.includes(address)).map((one) => requestedAddress(one, pools, taken))
   const isServed = requests.length === 0 && choices.some(({ kind }) => kind === 'assign')
   if (isServed && service.spec?.ipFamilyPolicy !== 'RequireDualStack') return []

@@ -10,7 +10,7 @@ import { addressPools as poolType, nodes as nodeType, services as serviceType } 
 import type { Service } from '../../objects/generated/core-v1.ts'
 import { sameJson } from '../../objects/pods/fnv.ts'
 import { takenAddresses } from '../../objects/services/address-choice.ts'
-import { requestsOf } from '../../objects/services/address-requests.ts'
+import { requestedPool, requestsOf } from '../../objects/services/address-requests.ts'
 import { allowsSharing, hasJoined, joinedCondition } from '../../objects/services/address-sharing.ts'
 import { familiesOf, familyOf } from '../../objects/services/ip-families.ts'
 import { addressesOf, isOwnBalancer } from '../../objects/services/load-balancer.ts'
@@ -47,6 +47,7 @@ function withAddresses(service: Service, addresses: readonly string[], isJoined:
 /** Whether a change of another Service could give this one an address, or take one away. */
 function dependsOnOthers(service: Service): boolean {
   if (service.spec?.type !== 'LoadBalancer') return false
+  if (requestedPool(service) !== undefined) return true
   const has = addressesOf(service)
   const isAsking = requestsOf(service).some(({ address }) => !has.includes(address))
   return isAsking || has.length < familiesOf(service).length || hasJoined(service)

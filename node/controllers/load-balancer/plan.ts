@@ -4,10 +4,10 @@
 import { overlaps } from '../../objects/address-ranges.ts'
 import type { Service } from '../../objects/generated/core-v1.ts'
 import {
-  anyAddress, poolName, poolRanges, poolsInOrder, requestedAddress,
+  anyAddress, isInPool, poolName, poolRanges, poolsInOrder, requestedAddress,
 } from '../../objects/services/address-choice.ts'
 import type { AddressPool } from '../../objects/services/address-pool.ts'
-import { type AddressWait, requestFault, requestsOf } from '../../objects/services/address-requests.ts'
+import { type AddressWait, requestedPool, requestFault, requestsOf } from '../../objects/services/address-requests.ts'
 import { hasJoined } from '../../objects/services/address-sharing.ts'
 import { familiesOf, familyOf } from '../../objects/services/ip-families.ts'
 import { addressesOf, isOwnBalancer } from '../../objects/services/load-balancer.ts'
@@ -41,18 +41,20 @@ export function planBalancer(
   if (fault !== undefined) return fault
   const requests = requestsOf(service)
   const asked = requests.filter(({ address }) => !has.includes(address))
-  const covered = [...has, ...requests.map(({ address }) => address)].map(familyOf)
+  const named = requestedPool(service)
+  const fitting = has.filter((address) => isInPool(address, named, pools))
+  const covered = [...fitting, ...requests.map(({ address }) => address)].map(familyOf)
   const missing = families.filter((family) => !covered.includes(family))
   const choices = [
     ...asked.map((request) => requestedAddress(request, pools, taken)),
-    ...missing.map((family) => anyAddress(family, pools, taken, inUse)),
+    ...missing.map((family) => anyAddress(family, pools, taken, inUse, named)),
   ]
   const choice = choices.find(({ kind }) => kind === 'assign') ?? choices[0]
   if (choice === undefined) return { kind: 'nothing' }
   if (choice.kind === 'assign')
     return { ...choice, kept: has.filter((address) => familyOf(address) !== familyOf(choice.address)) }
   // Who only prefers two families is served with one, but what was asked for by name is never passed over.
-  const isServed = has.length > 0 && ipFamilyPolicy !== 'RequireDualStack' && asked.length === 0
+  const isServed = fitting.length > 0 && ipFamilyPolicy !== 'RequireDualStack' && asked.length === 0
   return isServed ? { kind: 'nothing' } : choice
 }
 

@@ -58,7 +58,7 @@ const known: readonly Known[] = [
   { key: /^svccontroller\.k3s\.cattle\.io\/(svcname|svcnamespace|nodeselector)$/ },
 
   // Honoured, or what Shoal does anyway.
-  { key: /^metallb\.(io|universe\.tf)\/(loadBalancerIPs|allow-shared-ip)$/, kind: 'Service' },
+  { key: /^metallb\.(io|universe\.tf)\/(loadBalancerIPs|allow-shared-ip|address-pool)$/, kind: 'Service' },
   { key: /^kube-vip\.io\/loadbalancerIPs$/, kind: 'Service' },
   { key: /^traefik\..*\/service\.serversscheme$/, value: /^(http|h2c)$/, kind: 'Service' },
   { key: /^traefik\..*\/service\.passhostheader$/, value: /^true$/, kind: 'Service' },

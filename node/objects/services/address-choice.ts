@@ -86,14 +86,29 @@ export function requestedAddress(
   return waitFor('AddressNotInPool', `${what} If it is unused, add it to an AddressPool. ${onPeersAdvice}.`)
 }
 
-/** One of `preferred` if it can be had, else the first that is free in the pools that assign by themselves. */
+/** Whether the address is in the pool of this name. Without a name, every address is. */
+export const isInPool = (address: string, name: string | undefined, pools: readonly AddressPool[]): boolean =>
+  name === undefined || pools.some((pool) => poolName(pool) === name && poolOf(address, [pool]) !== undefined)
+
+/**
+ * One of `preferred` if it can be had, else the first that is free: in the pool `named`, or without one in the pools
+ * that assign by themselves.
+ */
 export function anyAddress(
   family: Family,
   allPools: readonly AddressPool[],
   taken: ReadonlyMap<string, string>,
   preferred: readonly string[] = [],
+  named?: string,
 ): AddressChoice {
-  const pools = poolsInOrder(allPools).filter((pool) => pool.spec?.autoAssign !== false)
+  const pools = poolsInOrder(allPools).filter((pool) =>
+    named === undefined ? pool.spec?.autoAssign !== false : poolName(pool) === named,
+  )
+  if (pools.length === 0 && named !== undefined)
+    return waitFor(
+      'NoAddressPool',
+      `There is no AddressPool ${named}. Create it, or remove the annotation address-pool.`,
+    )
   if (pools.length === 0) {
     const remedy = 'Make an AddressPool (shoal.dev/v1alpha1) with free addresses of the network of the nodes.'
     return waitFor('NoAddressPool', `There is no address pool. ${remedy} ${onPeersAdvice}.`)

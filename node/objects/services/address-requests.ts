@@ -14,6 +14,13 @@ export const addressAnnotations: readonly string[] = [
   kubeVipAnnotation,
 ]
 
+/** Each names the pool of a Service that asks for no address. */
+export const poolAnnotations: readonly string[] = ['metallb.io/address-pool', 'metallb.universe.tf/address-pool']
+
+/** The pool that the Service asks for. Another one may be on a network that should not reach it. */
+export const requestedPool = ({ metadata }: Service): string | undefined =>
+  poolAnnotations.map((key) => metadata.annotations?.[key]).find((name) => name !== undefined && name !== '')
+
 /** An address that is asked for. */
 export interface AddressRequest {
   /** In its plain form; text that is no address stays as it is. */

@@ -6,7 +6,7 @@ import type { JsonObject } from '../json.ts'
 import { sharedNetworkPrefix } from '../pods/projects.ts'
 import { containersOf, defaultCapabilities, safeSysctls, violationsOf } from '../pods/security-levels.ts'
 import { ownIngressClass } from '../services/ingress-class.ts'
-import { addressAnnotations, addressesIn } from '../services/address-requests.ts'
+import { addressAnnotations, addressesIn, poolAnnotations } from '../services/address-requests.ts'
 import { onPeersAnnotation } from '../services/on-peers.ts'
 import { ownStorageClass } from '../volumes/classes.ts'
 import { segmentsOf } from '../volumes/host-folders.ts'
@@ -144,7 +144,8 @@ function serviceNeeds(service: JsonObject): Needs {
     ...when(allocates || hasNodePorts, 'node-ports'),
     ...stringsIn(spec, 'externalIPs').map((address) => `address=${address}`),
     ...named('address', stringIn(spec, 'loadBalancerIP')),
-    ...addressAnnotations
+    // A pool that assigns nothing by itself has reserved addresses.
+    ...[...addressAnnotations, ...poolAnnotations]
       .flatMap((key) => addressesIn(stringIn(service, 'metadata', 'annotations', key)))
       .map((address) => `address=${address}`),
     ...networkNeeds(service),

@@ -103,6 +103,7 @@ describe('cli / why / sites', function () {
     await inHome('ing/nas', /^It serves nas\.example\.test.*\n.*ExternalName nas\.lan, port 80, which was not checked/)
     await inHome('ing/local', /^Requests for local\.example\.test\/ are refused\. .*loopback/)
     await inHome('ing/admin', /^Requests for admin\.example\.test\/ are refused\. .*service\.middlewares/)
+    await inHome('svc/admin', /service\.middlewares.*closes all Ingress and Gateway routes/)
     await inHome('ing/alias', /^Requests for alias\.example\.test\/ go to the Service sick/)
     await inHome('helmchart/grafana', /helm upgrade --install/)
     for (const name of ['nas', 'local', 'admin', 'alias'])

@@ -17,6 +17,16 @@ describe('controllers / load balancer / plan', () => {
     deepEqual(planBalancer(service({}), two, taken('10.0.0.1')), { kind: 'assign', address: '10.0.0.2', pool: 'a', kept: [] })
     deepEqual(planBalancer(service({}), two, taken('10.0.0.1', '10.0.0.2')), { kind: 'assign', address: '10.0.1.1', pool: 'b', kept: [] })
   })
+  it('gives an address of the pool that is named, or none', () => {
+    const pools = [pool('a', ['10.0.0.1']), pool('inside', ['10.0.1.1'], false)]
+    const plan = (name: string, ip?: string): ReturnType<typeof planBalancer> => {
+      const metadata = { annotations: { 'metallb.universe.tf/address-pool': name } }
+      return planBalancer({ ...service({}, ip), metadata }, pools, taken())
+    }
+    const assigned = { kind: 'assign', address: '10.0.1.1', pool: 'inside', kept: [] }
+    deepEqual([plan('inside'), plan('inside', '10.0.0.1')], [assigned, assigned])
+    deepEqual([plan('inside', '10.0.1.1').kind, plan('gone').kind], ['nothing', 'waiting'])
+  })
   it('keeps what a Service has, also when the pool is gone', () => {
     deepEqual(planBalancer(service({}, '10.7.7.7'), [], taken()), { kind: 'nothing' })
   })
