@@ -51,6 +51,16 @@ describe('e2e / kubernetes / services', function () {
     match(await kubectl('exec', name, '--', 'env'), /^7UP_SERVICE_HOST=10\.100\.0\.77$/m)
   })
 
+  it('kube-dns answers for the names of nodes and for the hosts of coredns-custom', async () => {
+    const hosts = '--from-literal=lan.override=hosts { 192.0.2.77 printer.test }'
+    await kubectl('create', 'configmap', '-n', 'kube-system', 'coredns-custom', hosts)
+    const [name = ''] = cluster.names
+    const lookUp = (host: string): Promise<string> =>
+      pods.run(name, 'sh', '-c', `nslookup -type=a ${host}. kube-dns.kube-system || true`)
+    await eventually('the custom host', async () => (await lookUp('printer.test')).includes('192.0.2.77'), 30_000)
+    match(await lookUp(name), new RegExp(`^Name:\\s+${name}$`, 'm'))
+  })
+
   it('each address has its IPAddress, and a deleted range stays until its last one has gone', async () => {
     const listed = await kubectl('get', 'ipaddresses')
     match(listed, /10\.96\.0\.1 +services\/default\/kubernetes/)
