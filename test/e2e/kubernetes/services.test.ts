@@ -56,7 +56,14 @@ describe('e2e / kubernetes / services', function () {
     await kubectl('create', 'configmap', '-n', 'kube-system', 'coredns-custom', hosts)
     const [name = ''] = cluster.names
     const lookUp = (host: string): Promise<string> =>
-      pods.run(name, 'sh', '-c', `nslookup -type=a ${host}. kube-dns.kube-system || true`)
+      kubectl(
+        'exec',
+        name,
+        '--',
+        'sh',
+        '-c',
+        `nslookup -type=a ${host}. kube-dns.kube-system.svc.cluster.local || true`,
+      )
     await eventually('the custom host', async () => (await lookUp('printer.test')).includes('192.0.2.77'), 30_000)
     match(await lookUp(name), new RegExp(`^Name:\\s+${name}$`, 'm'))
   })
