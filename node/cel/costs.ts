@@ -9,6 +9,12 @@ export const perCharacter = 0.1
 export const perPatternCharacter = 0.25
 /** Estimates take a named format for a pattern of this length. */
 export const formatPatternLength = 128
+/** Estimates take a named format for a text of this length when two are compared. */
+export const formatLength = 64
+/** A call that makes a list, without its items. */
+export const newListCost = 11
+/** Two items are compared, as for a sort. */
+export const pairCost = (isText: boolean): number => (isText ? 2 + perCharacter : 2)
 /** Two checks of the authorizer fit into one rule. */
 export const checkCost = 350_000
 /**
@@ -20,13 +26,21 @@ export const selectorCost = (length: number): number =>
 
 const walk = (size: number): number => Math.ceil(size * perCharacter)
 
+const holdsText = (list: Value = null): boolean =>
+  isList(list) && (typeof list[0] === 'string' || list[0] instanceof Uint8Array)
+
 /** The part of a call's cost that is known before it runs. */
 export function costOf(cost: Cost, args: readonly Value[]): number {
   const [first = 0, second = 0] = args.map(sizeOf)
   switch (cost) {
     case 'one':
-    case 'result':
       return 1
+    case 'result':
+      return newListCost
+    case 'levels':
+      return newListCost + first * Math.max(0, Number(args[1] ?? 1))
+    case 'pairs':
+      return newListCost + Math.floor(first * first * pairCost(holdsText(args.at(-1))))
     case 'walk':
     case 'prefix':
       return walk(first)

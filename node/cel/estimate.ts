@@ -1,9 +1,17 @@
 // Estimates what an expression may cost at most, from what is known of its variables: how long texts, lists and maps
 // may be. Definitions whose rules may cost too much are refused by these numbers, so they must be the reference's,
 // oddities included.
-// Source: the reference's published cost model, checked against its own figures.
+// Source: the reference's published cost model, checked against a real server (test/compare/costs).
 import type { Checked } from './check.ts'
-import { checkCost, formatPatternLength, perCharacter, perPatternCharacter } from './costs.ts'
+import {
+  checkCost,
+  formatLength,
+  formatPatternLength,
+  newListCost,
+  pairCost,
+  perCharacter,
+  perPatternCharacter,
+} from './costs.ts'
 import type { Overload } from './functions.ts'
 import type { Call, Expression, Fold, Select } from './syntax.ts'
 import { isOptionalType } from './types.ts'
@@ -16,7 +24,10 @@ export interface Range {
   readonly max: number
 }
 
-/** Tells how large a value may be that lies at a path: a variable, then fields, `@items`, `@keys` and `@values`. */
+/**
+ * Tells how large a value may be that lies at a path: a variable, then fields, `@items`, `@keys` and `@values`. As in
+ * the reference, the path into a computed value has no variable, so its first step is taken for one.
+ */
 export type SizeAt = (path: readonly string[]) => Range | undefined
 
 /** The largest number that the reference counts to. */
@@ -32,6 +43,7 @@ const scale = (a: Range, factor: number): Range => ({
   max: capped(Math.ceil(a.max * factor)),
 })
 const union = (a: Range, b: Range): Range => ({ min: Math.min(a.min, b.min), max: Math.max(a.max, b.max) })
+const walk = (size: Range): Range => scale(size, perCharacter)
 const sum = (ranges: readonly Range[]): Range => ranges.reduce(add, exactly(0))
 
 /** The sizes of what a list or map holds. */
@@ -53,9 +65,18 @@ interface Facts {
   readonly held?: Held | undefined
 }
 
+/** An argument of a call. */
+interface Argument extends Facts {
+  readonly type: Type
+  /** Its value, if it is an integer that stands in the text. */
+  readonly constant: number | undefined
+}
+
 interface Estimated extends Facts {
   readonly cost: Range
 }
+
+const below = ({ path = [] }: Facts, step: string): readonly string[] => [...path, step]
 
 const scalars: readonly Type['kind'][] = ['bool', 'int', 'uint', 'double', 'timestamp', 'duration']
 const isScalar = (type: Type): boolean =>
@@ -78,13 +99,12 @@ class Estimator {
 
   of(expression: Expression): Estimated {
     const found = this.#estimate(expression)
-    const type = this.#checked.typeOf(expression)
-    const size = found.size ?? this.#sizeOfPath(found.path) ?? (isScalar(type) ? exactly(1) : undefined)
-    return { ...found, size }
+    return { ...found, size: found.size ?? this.#sizeOf(expression, found.path) }
   }
 
-  #sizeOfPath(path: readonly string[] | undefined): Range | undefined {
-    return path === undefined || path.length === 0 ? undefined : this.#sizeAt(path)
+  #sizeOf(expression: Expression, path: Facts['path']): Range | undefined {
+    const size = path === undefined ? undefined : this.#sizeAt(path)
+    return size ?? (isScalar(this.#checked.typeOf(expression)) ? exactly(1) : undefined)
   }
 
   #estimate(expression: Expression): Estimated {
@@ -98,8 +118,11 @@ class Estimator {
           size: exactly(typeof value === 'string' ? lengthOf(value) : value instanceof Uint8Array ? value.length : 1),
         }
       }
-      case 'identifier':
-        return { ...this.#locals.findLast(([local]) => local === expression.name)?.[1], cost: exactly(1) }
+      case 'identifier': {
+        const local = this.#locals.findLast(([known]) => known === expression.name)?.[1]
+        // The path counts before what is known of the value itself.
+        return { ...local, size: this.#sizeOf(expression, local?.path) ?? local?.size, cost: exactly(1) }
+      }
       case 'select':
         return this.#select(expression)
       case 'call':
@@ -129,8 +152,7 @@ class Estimator {
         return this.#fold(expression)
       case 'bind': {
         const value = this.of(expression.value)
-        // What is bound counts as large as the variable that it is taken for by its name alone.
-        const body = this.#within([[expression.name, { path: [expression.name] }]], () => this.of(expression.body))
+        const body = this.#within([[expression.name, value]], () => this.of(expression.body))
         // The reference writes a binding as a loop over an empty list, and counts that.
         return { size: body.size, held: body.held, cost: add(add(value.cost, body.cost), exactly(10)) }
       }
@@ -144,11 +166,13 @@ class Estimator {
     return result
   }
 
-  #select({ operand, field, isTest }: Select): Estimated {
+  #select({ operand, field, isTest, isOptional }: Select): Estimated {
     const target = this.of(operand)
     if (isTest) return { cost: target.cost }
+    // To the reference, `?.` is a call like any other.
+    if (isOptional) return { cost: add(target.cost, exactly(1)) }
     const { kind } = this.#checked.typeOf(operand)
-    const path = target.path === undefined || target.path.length === 0 ? undefined : [...target.path, field]
+    const path = below(target, field)
     return { cost: kind === 'map' || kind === 'object' ? add(target.cost, exactly(1)) : target.cost, path }
   }
 
@@ -156,7 +180,7 @@ class Estimator {
     const over = this.of(range)
     const start = this.of(initial)
     const isList = over.held?.isList ?? this.#checked.typeOf(range).kind === 'list'
-    const inside = (part: string, size: Range | undefined): Facts => ({ size, path: [...(over.path ?? []), part] })
+    const inside = (part: string, size: Range | undefined): Facts => ({ size, path: below(over, part) })
     const key = inside(isList ? '@indices' : '@keys', over.held?.key)
     const value = inside(isList ? '@items' : '@values', over.held?.value)
     const names: readonly (readonly [string, Facts])[] =
@@ -181,8 +205,11 @@ class Estimator {
     const overloads = this.#checked.overloadsOf(call)
     const isMethod = overloads[0]?.isMethod === true
     const args = isMethod && call.target !== undefined ? [call.target, ...call.args] : call.args
-    const given = args.map((arg) => this.of(arg))
-    const types = args.map((arg) => this.#checked.typeOf(arg))
+    const given = args.map((arg) => ({
+      ...this.of(arg),
+      type: this.#checked.typeOf(arg),
+      constant: arg.kind === 'literal' && typeof arg.value === 'bigint' ? Number(arg.value) : undefined,
+    }))
     const [first, second, third] = given
     const before = sum(given.map(({ cost }) => cost))
     if (first === undefined) return { cost: exactly(1) }
@@ -197,59 +224,46 @@ class Estimator {
       }
     }
     if (call.name === 'dyn') return { ...first, path: undefined, cost: add(before, exactly(1)) }
-    const estimates = overloads.map((overload) => this.#overload(overload, given, types))
+    const estimates = overloads.map((overload) => this.#overload(overload, given))
     const cost = estimates.map((estimate) => estimate.cost).reduce(union, { min: most, max: 0 })
     const known = estimates.flatMap(({ size }) => size ?? [])
     const found: Estimated = {
       cost: add(before, cost),
       size: known.length === 0 ? undefined : known.reduce(union),
-      held: estimates[0]?.held,
+      held: estimates.find(({ held }) => held !== undefined)?.held,
     }
-    if (call.name !== '_[_]') return found
-    const { path } = first
-    return {
-      ...found,
-      size: first.held?.value,
-      path:
-        path === undefined || path.length === 0
-          ? undefined
-          : [...path, types[0]?.kind === 'map' ? '@values' : '@items'],
-    }
+    if (call.name !== '_[_]' || isOptionalType(first.type)) return found
+    return { ...found, size: first.held?.value, path: below(first, first.type.kind === 'list' ? '@items' : '@values') }
   }
 
   /** The reference does not look at lists that stand in the text. */
   #itemSize({ path }: Facts = {}): Range {
-    return this.#sizeOfPath(path === undefined || path.length === 0 ? undefined : [...path, '@items']) ?? unknown
+    return (path === undefined ? undefined : this.#sizeAt([...path, '@items'])) ?? unknown
   }
 
-  #overload({ name, cost, isMethod, args }: Overload, given: readonly Facts[], types: readonly Type[]): Estimated {
+  #overload(overload: Overload, given: readonly Argument[]): Estimated {
+    const { name, cost, args } = overload
     const [first = unknown, second = unknown, third = unknown] = given.map(({ size }) => size ?? unknown)
-    const walk = (size: Range): Range => scale(size, perCharacter)
     switch (cost) {
       case 'one': {
-        if (name !== '_+_' || types[0]?.kind !== 'list') return { cost: exactly(1) }
+        if (name !== '_+_' || args[0]?.kind !== 'list') return { cost: exactly(1) }
         return { cost: exactly(1), size: add(first, second), held: both(given[0]?.held, given[1]?.held) }
       }
       case 'walk':
         return { cost: walk(first), size: resultSize(name, first) }
       case 'prefix':
         return { cost: walk(second) }
-      case 'walkTwice':
-        return {
-          cost: scale(first, 2 * perCharacter),
-          size:
-            name === 'replace'
-              ? replaced(first, second, third)
-              : name === 'split'
-                ? { min: 0, max: first.max }
-                : undefined,
-        }
+      case 'walkTwice': {
+        const twice = scale(first, 2 * perCharacter)
+        if (name === 'replace') return { cost: twice, size: replaced(first, second, third) }
+        if (name !== 'split') return { cost: twice }
+        return { cost: twice, size: { min: 0, max: unsigned(given[2]?.constant ?? first.max) } }
+      }
       case 'walkBoth':
         return { cost: walk(add(first, second)), size: add(first, second) }
       case 'walkSmaller': {
-        if (types[0]?.kind === 'opaque' && !isOptionalType(types[0])) return { cost: exactly(1) }
-        const smaller = Math.min(first.max, second.max)
-        return { cost: walk({ min: smaller > 0 ? 1 : 0, max: smaller }) }
+        const compared = (name === '_==_' ? comparedLength(given) : undefined) ?? Math.min(first.max, second.max)
+        return { cost: walk({ min: compared > 0 ? 1 : 0, max: compared }) }
       }
       case 'search':
         return { cost: times(walk(first), walk(second)) }
@@ -261,17 +275,14 @@ class Estimator {
       case 'format':
         return { cost: scale(walk(second), formatPatternLength * perPatternCharacter) }
       case 'items': {
-        if (types[0]?.kind === 'string') return { cost: walk(first) }
-        const item = types[0]?.parameters[0]?.kind
-        const itemSize = this.#itemSize(given[0])
-        return {
-          cost: times(first, item === 'string' || item === 'bytes' ? add(exactly(1), walk(itemSize)) : exactly(1)),
-        }
+        if (given[0]?.type.kind !== 'list') return { cost: walk(first) }
+        const characters = holdsText(given[0].type) ? this.#itemSize(given[0]) : exactly(0)
+        return { cost: times(first, add(exactly(1), walk(characters))) }
       }
       case 'contains':
         return { cost: second }
       case 'joined': {
-        const item = this.#itemSize(given[0])
+        const item = given[0]?.type.kind === 'list' ? this.#itemSize(given[0]) : exactly(0)
         const separators =
           args.length === 1
             ? exactly(0)
@@ -284,19 +295,47 @@ class Estimator {
       case 'productTwice':
         return { cost: add(scale(times(first, second), 2), exactly(1)) }
       case 'result':
-        return { cost: add(unknown, exactly(1)), size: unknown }
+      case 'levels':
+      case 'pairs':
+        return newList(overload, given)
       case 'check':
         return { cost: exactly(checkCost) }
       case 'selector':
         return { cost: sum([exactly(10), walk(second), scale(scale(second, 0.5), 50)]) }
       case 'containsIp':
       case 'containsCidr': {
-        const text = isMethod && types[1]?.kind === 'string' ? walk(second) : exactly(0)
+        const text = args[1]?.kind === 'string' ? walk(second) : exactly(0)
         const compared = add(walk({ min: 8, max: 32 }), text)
         return { cost: cost === 'containsIp' ? compared : sum([compared, walk({ min: 4, max: 16 }), exactly(1)]) }
       }
     }
   }
+}
+
+/** The reference counts without a sign, so what would be negative is huge. */
+const unsigned = (value: number): number => (value < 0 ? most : value)
+
+const holdsText = (list: Type | undefined): boolean => ['string', 'bytes'].includes(list?.parameters[0]?.kind ?? '')
+
+/** What counts as the length when two values of a library's type are compared; undefined for other values. */
+function comparedLength([left, right]: readonly Argument[]): number | undefined {
+  if (left?.type.kind !== 'opaque' || isOptionalType(left.type) || left.type.name !== right?.type.name) return undefined
+  if (left.type.name === 'kubernetes.URL') return right.size?.max ?? 1
+  return left.type.name === 'kubernetes.NamedFormat' ? formatLength : 1
+}
+
+/** A function that makes a list. The reference takes the number of its steps for the size of that list. */
+function newList({ name, cost, args }: Overload, given: readonly Argument[]): Estimated {
+  const made = (size: Range, each = 1): Estimated => ({ cost: add(scale(size, each), exactly(newListCost)), size })
+  const numberAt = (at: number, otherwise: number): number => Math.max(0, given[at]?.constant ?? otherwise)
+  const items = given[0]?.size ?? unknown
+  if (cost === 'levels') return made(items, given.length === 1 ? 1 : numberAt(1, most))
+  if (cost === 'pairs') {
+    const keys = given.at(-1)?.size ?? unknown
+    return made(times(keys, keys), pairCost(holdsText(args.at(-1))))
+  }
+  if (name === 'slice') return made(exactly(unsigned(numberAt(2, items.max) - numberAt(1, 0))))
+  return made(name === 'lists.range' ? exactly(numberAt(0, most)) : items)
 }
 
 /** The sizes of several parts together; none at all is nothing. */

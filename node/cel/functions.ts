@@ -44,8 +44,10 @@ export type Cost =
   | 'joined'
   | 'product'
   | 'productTwice'
-  /** With the items of the result. */
+  /** A list is made: with its items; with the first argument's items and the depth; with all pairs of items. */
   | 'result'
+  | 'levels'
+  | 'pairs'
   | 'check'
   | 'selector'
   | 'containsIp'

@@ -151,7 +151,7 @@ class Writer {
     initial: Expression,
     condition: Expression | undefined,
     added: Expression,
-  ): Expression {
+  ): Fold {
     return this.#fold(names, {
       initial,
       condition: this.#constant(true),
@@ -160,7 +160,7 @@ class Writer {
     })
   }
 
-  list(names: readonly [Expression, Expression?], condition: Expression | undefined, item: Expression): Expression {
+  list(names: readonly [Expression, Expression?], condition: Expression | undefined, item: Expression): Fold {
     const made: Expression = { kind: 'list', at: this.#at, items: [{ value: item, isOptional: false }] }
     return this.#collected(
       names,
@@ -185,13 +185,10 @@ class Writer {
 
   /** The list beside the keys by which it is sorted. */
   sorted(name: Expression, key: Expression): Expression {
-    return {
-      kind: 'call',
-      at: this.#at,
-      name: '@sortByAssociatedKeys',
-      target: this.#range,
-      args: [this.list([name], undefined, key)],
-    }
+    const input: Identifier = { kind: 'identifier', at: this.#at, name: '@sorted' }
+    const keys = { ...this.list([name], undefined, key), range: input }
+    const body = { ...this.#method(input, '@sortByAssociatedKeys'), args: [keys] }
+    return { kind: 'bind', at: this.#at, name: input.name, value: this.#range, body }
   }
 
   optional(name: Expression, body: Expression, isWrapped: boolean): Expression {

@@ -3,6 +3,8 @@
 import { listIn, objectIn, objectsIn, stringIn, withFields } from '../../node/objects/access.ts'
 import type { Json, JsonObject } from '../../node/objects/json.ts'
 import { records, writeRecords } from '../generate/facts.ts'
+import { measure } from './costs/measure.ts'
+import { realJudge } from './costs/real-judge.ts'
 import { earlierVersions, startRealServer } from './real-server.ts'
 import { conversationFiles, play } from './recordings.ts'
 import type { Server } from './server.ts'
@@ -58,7 +60,8 @@ function wantedRows(): readonly Wanted[] {
   return [...rows, ...lacking.map(({ kind, name, object }) => ({ id: `${kind.toLowerCase()}-${name}`, input: object }))]
 }
 
-const { server, end } = await startRealServer()
+const real = await startRealServer()
+const { server, end } = real
 try {
   for (const file of conversationFiles)
     writeRecords(
@@ -73,6 +76,7 @@ try {
   const rows: Row[] = []
   for (const wanted of wantedRows()) rows.push(await recordRow(server, wanted))
   writeRecords('tables', rows)
+  writeRecords('costs', await measure(realJudge(real)))
 } finally {
   await end()
 }

@@ -166,7 +166,7 @@ describe('parsers / CEL', () => {
   })
 
   it('refuses macros that double the expression at each step', () => {
-    throws(() => valueOf(`x${'.sortBy(n, n)'.repeat(40)}`), /once its macros are expanded/)
+    throws(() => valueOf(`optional.of(x)${'.optMap(n, n)'.repeat(40)}`), /once its macros are expanded/)
   })
 
   it('refuses types that double at each step, or nest without end', () => {

@@ -110,7 +110,7 @@ function slice(list: List, start: bigint, end: bigint): List {
 
 function flatten(list: List, depth: bigint): List {
   const flat = list.flatMap((item): List => (isList(item) ? (depth > 1n ? flatten(item, depth - 1n) : item) : [item]))
-  countItems(flat.length)
+  countItems(list.length + flat.length)
   return flat
 }
 
@@ -136,11 +136,11 @@ export const laterListFunctions: readonly Overload[] = [
     ['list(T)'],
     'list(T)',
     (list) => list.filter((item, at) => list.findIndex((other) => isEqualValue(other, item)) === at),
-    'productTwice',
+    'pairs',
   ),
-  method('reverse', ['list(T)'], 'list(T)', (list) => list.toReversed(), 'items'),
-  method('slice', ['list(T)', 'int', 'int'], 'list(T)', slice, 'items'),
-  method('flatten', ['list(list(T))'], 'list(T)', (list) => flatten(list, 1n), 'items'),
+  method('reverse', ['list(T)'], 'list(T)', (list) => list.toReversed(), 'result'),
+  method('slice', ['list(T)', 'int', 'int'], 'list(T)', slice, 'result'),
+  method('flatten', ['list(list(T))'], 'list(T)', (list) => flatten(list, 1n), 'levels'),
   method(
     'flatten',
     ['list(dyn)', 'int'],
@@ -149,16 +149,16 @@ export const laterListFunctions: readonly Overload[] = [
       if (depth < 0n) throw new CelError('level must be non-negative')
       return depth === 0n ? list : flatten(list, depth)
     },
-    'items',
+    'levels',
   ),
   ...ordered.flatMap((type) => [
-    method('sort', [`list(${type})`], `list(${type})`, (list: List) => sortBy(list, list), 'productTwice'),
+    method('sort', [`list(${type})`], `list(${type})`, (list: List) => sortBy(list, list), 'pairs'),
     method(
       '@sortByAssociatedKeys',
       ['list(T)', `list(${type})`],
       'list(T)',
       (list: List, keys: List) => sortBy(list, keys),
-      'productTwice',
+      'pairs',
     ),
   ]),
   global('lists.range', ['int'], 'list(int)', range, 'result'),

@@ -6,6 +6,7 @@ import type { Overload } from '../functions.ts'
 import { opaqueType } from '../types.ts'
 import { CelError, MapValue, Opaque } from '../values.ts'
 import type { Value } from '../values.ts'
+import { countSteps } from '../work.ts'
 
 const ipName = 'net.IP'
 const cidrName = 'net.CIDR'
@@ -120,6 +121,7 @@ const urls = /^(?:([a-zA-Z][a-zA-Z0-9+.-]*):)?(?:\/\/(?:([^/?#@]*)@)?([^/?#]*))?
 const hosts = /^(?:\[[0-9a-fA-F:.]+(?:%25[^\]]*)?\]|[^\s:[\]"<>\\^`{|}]*)(?::\d*)?$/
 
 function readUrl(text: string): Url | string {
+  countSteps(text.length)
   const refuse = `URL parse error during conversion from string: parse "${text}": invalid URI for request`
   if (text === '' || /\p{Cc}/u.test(text)) return refuse
   const [, scheme = '', , host = '', path = '', query = ''] = urls.exec(text) ?? []
@@ -189,7 +191,8 @@ export const networkFunctions: readonly Overload[] = [
   method('ip', [cidrName], ipName, ({ ip }: Cidr) => ip),
   method('masked', [cidrName], cidrName, (cidr: Cidr) => cidr.masked()),
   method('prefixLength', [cidrName], 'int', ({ bits }: Cidr) => BigInt(bits)),
-  global('isURL', ['string'], 'bool', (text) => isOne(readUrl(text)), 'walk'),
+  // The reference counts the text for `url` only.
+  global('isURL', ['string'], 'bool', (text) => isOne(readUrl(text))),
   global('url', ['string'], urlName, (text) => made(readUrl(text)), 'walk'),
   method('getScheme', [urlName], 'string', ({ scheme }: Url) => scheme),
   method('getHost', [urlName], 'string', ({ host }: Url) => host),

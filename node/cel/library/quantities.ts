@@ -107,8 +107,9 @@ function compareVersions(a: Version, b: Version): number {
 export const quantityFunctions: readonly Overload[] = [
   global('isQuantity', ['string'], 'bool', (text) => typeof parseQuantity(text) !== 'string', 'walk'),
   global('quantity', ['string'], quantityName, read, 'walk'),
-  method('sign', [quantityName], 'int', ({ quantity: { nanos } }: CelQuantity) =>
-    nanos < 0n ? -1n : nanos > 0n ? 1n : 0n,
+  // The reference has it as a function, and its documentation as a method.
+  ...[global, method].map((style) =>
+    style('sign', [quantityName], 'int', ({ quantity: { nanos } }: CelQuantity) => BigInt(Math.sign(Number(nanos)))),
   ),
   method('isInteger', [quantityName], 'bool', (value: CelQuantity) => value.isInteger),
   method('asInteger', [quantityName], 'int', (value: CelQuantity) => whole(value)),

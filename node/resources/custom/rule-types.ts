@@ -44,24 +44,22 @@ export function escapeName(name: string): string {
     .replace(/\//g, '__slash__')
 }
 
-/** The names of objects' names have a length of their own. */
-const nameMost = 253
+/** Names are no longer than this, whatever the schema says. Kubernetes counts on that since 1.37. */
+const namesMost = { name: 253, generateName: 252 }
 
 const withMetadata = (schema: Schema): Schema => {
   const text = readSchema({ type: 'string' })
-  const name = readSchema({ type: 'string', maxLength: nameMost / 4 })
-  const metadata = {
-    ...readSchema({ type: 'object' }),
-    properties: new Map([
-      ...(schema.properties.get('metadata')?.properties ?? []),
-      ['name', name],
-      ['generateName', name],
-    ]),
-  }
-  return {
-    ...schema,
-    properties: new Map([...schema.properties, ['apiVersion', text], ['kind', text], ['metadata', metadata]]),
-  }
+  const stated = schema.properties.get('metadata')?.properties ?? new Map<string, Schema>()
+  const names = Object.entries(namesMost).map(([field, most]) => {
+    const maxLength = Math.min(most, countMost(stated.get(field) ?? text, 'maxLength') ?? most)
+    return [field, readSchema({ type: 'string', maxLength })] as const
+  })
+  const metadata = { ...readSchema({ type: 'object' }), properties: new Map([...stated, ...names]) }
+  // The reference takes the bounds of these two only from a schema that states all four.
+  const typeFields = ['apiVersion', 'kind']
+  const isStated = typeFields.every((one) => schema.properties.has(one)) && names.every(([one]) => stated.has(one))
+  const type = isStated ? [] : typeFields.map((field) => [field, text] as const)
+  return { ...schema, properties: new Map([...schema.properties, ...type, ['metadata', metadata]]) }
 }
 
 const known = new WeakMap<Schema, Declared | null>()

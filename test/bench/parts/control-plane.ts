@@ -111,6 +111,8 @@ export interface ControlPlane {
   readonly folder: string
   readonly kubeconfig: string
   readonly servers: readonly (Address & { readonly pid: number })[]
+  /** Where the members of etcd listen, as `host:port`. */
+  readonly etcdEndpoints: readonly string[]
   /** The last line of each program's log. */
   readonly lastWords: () => readonly string[]
   readonly end: () => Promise<void>
@@ -168,5 +170,5 @@ export async function startControlPlane({
           .split('\n')
           .at(-1) ?? '',
     )
-  return { folder, kubeconfig: join(folder, 'kubeconfig'), servers, lastWords, end }
+  return { folder, kubeconfig: join(folder, 'kubeconfig'), servers, etcdEndpoints: etcd.endpoints, lastWords, end }
 }

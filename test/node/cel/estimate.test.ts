@@ -1,15 +1,19 @@
 // What expressions cost and may cost at most, beside figures of the reference, by which definitions are taken or
 // refused.
-import { deepEqual } from 'node:assert/strict'
+import { deepEqual, match } from 'node:assert/strict'
 import { estimateCost } from '../../../node/cel/estimate.ts'
 import { compileExpression } from '../../../node/cel/expression.ts'
 import { kubernetesFunctions } from '../../../node/cel/library/kubernetes.ts'
 import type { JsonObject } from '../../../node/objects/json.ts'
+import { checkedDefinitions } from '../../../node/resources/custom/definition-checks.ts'
+import { costProblems, ruleProblems } from '../../../node/resources/custom/rules.ts'
 import { declare, sizesOf } from '../../../node/resources/custom/rule-types.ts'
 import { readSchema } from '../../../node/resources/custom/schema.ts'
+import { type Judge, type Measured, measure } from '../../compare/costs/measure.ts'
+import { records } from '../../generate/facts.ts'
 
 function read(text: string, schema: JsonObject): { readonly max: number; readonly spent: number | undefined } {
-  const declared = declare(readSchema(schema), false)
+  const declared = declare(readSchema(schema))
   if (declared === undefined) throw new TypeError('no type')
   const expression = compileExpression(text, {
     functions: kubernetesFunctions,
@@ -31,7 +35,41 @@ const map = (value: JsonObject, most?: number): JsonObject => ({
   ...(most === undefined ? {} : { maxProperties: most }),
 })
 
+const ownJudge: Judge = (schema) => {
+  const root = readSchema(schema)
+  const problems = [...costProblems(root).rules, ...ruleProblems(root)]
+  return Promise.resolve(new Map(problems.map(({ rule, problem }) => [rule.at, problem])))
+}
+
+/** Shoal takes these, and the recorded server does not. */
+const onlyOurs = [
+  '-(self.a_duration)',
+  'duration(3)',
+  'self.a_string.reverse()',
+  "'twenty-three characters'.reverse()",
+  "'twenty-three characters'.format(['twenty-three characters', self.a_string])",
+  'quantity(self.a_string).sign()',
+  'dyn(quantity(self.a_string)).sign()',
+  '(self.a_bool ? self.person : self.people[0]).name',
+  'self.person in self.people',
+  'cel.bind(x, 1, x)',
+]
+
 describe('cel / costs', () => {
+  it("of every function and macro are the real server's, and so are the sizes of their results", async function () {
+    this.timeout(120_000)
+    const real = records('costs').map((line): Measured => JSON.parse(line))
+    const ours = await measure(ownJudge)
+    const expressionsOf = (all: readonly Measured[]): readonly string[] => all.map(({ expression }) => expression)
+    deepEqual(expressionsOf(ours), expressionsOf(real), 'new expressions need `npm run compare:record`')
+    const isOnlyOurs = (at: number): boolean => real[at]?.figures[0] === 'refused' && ours[at]?.figures[0] !== 'refused'
+    deepEqual(expressionsOf(ours.filter((_, at) => isOnlyOurs(at))), onlyOurs)
+    // Kubernetes bounds names since 1.37, which the next test covers.
+    const isCompared = ({ subject, expression }: Measured, at: number): boolean =>
+      !isOnlyOurs(at) && !(subject === 'resource without names' && expression.startsWith('self.metadata.'))
+    deepEqual(ours.filter(isCompared), real.filter(isCompared))
+  })
+
   it('are estimated from what a schema allows', () => {
     const rows: readonly (readonly [string, JsonObject, number])[] = [
       ['self.all(x, true)', list('number'), 4_718_591],
@@ -44,11 +82,29 @@ describe('cel / costs', () => {
       ["self.contains('A')", { type: 'string', enum: ['A', 'B', 'C', 'LongValue'] }, 2],
       ['isQuantity(self)', { 'x-kubernetes-int-or-string': true }, 314_574],
       ['isQuantity(self)', { 'x-kubernetes-int-or-string': true, maxLength: 20 }, 9],
+      ["self.metadata.name.contains('a')", { type: 'object', 'x-kubernetes-embedded-resource': true }, 105],
     ]
     deepEqual(
       rows.map(([text, schema]) => read(text, schema).max),
       rows.map(([, , cost]) => cost),
     )
+  })
+
+  it('refuse a new schema, but keep a definition writable whose schema is stored', () => {
+    const definition = (most: number): JsonObject => {
+      const links = { ...list('string', most), 'x-kubernetes-validations': [{ rule: 'self.all(x, isIP(x))' }] }
+      const schema = { openAPIV3Schema: { type: 'object', properties: { links } } }
+      return { spec: { versions: [{ name: 'v1', storage: true, schema }] } }
+    }
+    const random = { uid: () => 'u1', suffix: () => 'x' }
+    const ofCost = (old: JsonObject | undefined): readonly string[] =>
+      checkedDefinitions
+        .validate(definition(100), old, { nowMs: 0, operation: 'update', subresource: '', random })
+        .map(({ detail }) => detail)
+        .filter((detail) => detail.includes('exceeds budget'))
+    match(ofCost(undefined).join(), /factor of 3\.1x/)
+    match(ofCost(definition(99)).join(), /factor of 3\.1x/)
+    deepEqual(ofCost(definition(100)), [])
   })
 
   it('are counted while an expression runs', () => {
@@ -59,6 +115,10 @@ describe('cel / costs', () => {
       ["'abc 123 def 123'.replace('123', '456')", 3, 3],
       ['[1, 2, 3, 4, 5].sum()', 15, 15],
       ["quantity('12') == quantity('12')", 3, 3],
+      ["isURL('https://example.test/a/long/path')", 1, 1],
+      ['lists.range(4).reverse().slice(1, 3)', 43, 43],
+      ["['b', 'a', 'c'].sort()", 40, 39],
+      ['[[1], [2]].flatten(2)', 45, 45],
     ]
     deepEqual(
       rows.map(([text]) => read(text, { type: 'string' })),

@@ -80,6 +80,7 @@ const rows: { readonly [library: string]: readonly string[] } = {
   ],
   quantities: [
     "isQuantity('1.5Gi') && !isQuantity('1Q') && quantity('1') == quantity('1000m') && quantity('1k').isInteger() && quantity('1k').asInteger() == 1000 && quantity('500m').asApproximateFloat() == 0.5 && quantity('-1').sign() == -1",
+    "sign(quantity('1m')) == 1 && sign(quantity('0')) == 0",
     "quantity('1k').add(quantity('1')) == quantity('1001') && quantity('1k').sub(1) == quantity('999') && quantity('2').isGreaterThan(quantity('1')) && quantity('1').isLessThan(quantity('2')) && quantity('1').compareTo(quantity('1')) == 0",
   ],
   'versions, since 1.33': [
