@@ -50,7 +50,7 @@ export function servingShared(
   nodesOf: (service: Service) => readonly string[],
 ): readonly string[] {
   const each = holders.map((service) => new Set(nodesOf(service)))
-  const any = each.flatMap((names) => [...names])
-  const all = holders.some(isLocalOnly) ? any.filter((name) => each.every((names) => names.has(name))) : []
-  return all.length > 0 ? all : any
+  const serving = each.flatMap((names) => [...names])
+  const all = holders.some(isLocalOnly) ? serving.filter((name) => each.every((names) => names.has(name))) : []
+  return all.length > 0 ? all : serving
 }
