@@ -69,6 +69,7 @@ describe('e2e / kubernetes / move from k3s', function () {
     const output = await type(dryRun)
     const warnings = warningsIn(output)
     const expected = {
+      'configmap/coredns-custom': /`log` has no effect/,
       'service/admin': /service\.middlewares/,
       'service/api': /192\.0\.2\.10.*shoal\.dev\/on-peers/,
       'helmchart.helm.cattle.io/wiki': /helm upgrade/,
@@ -121,7 +122,7 @@ describe('e2e / kubernetes / move from k3s', function () {
     match(await run(`jq -c '.items[] | select(.kind == "StatefulSet")' k3s.json`), /"managedFields".*"status"/)
     const namesIn = async (file: string): Promise<readonly string[]> =>
       (await run(`jq -r '.kind + " " + .metadata.name' ${file} | sort -u`)).split('\n')
-    deepEqual(await namesIn('workloads.json'), ['CronJob report', 'Deployment web', 'StatefulSet db'])
+    deepEqual(await namesIn('workloads.json'), ['CronJob report', 'Deployment web', 'Pod toolbox', 'StatefulSet db'])
     deepEqual(await namesIn('base.json'), [
       'CustomResourceDefinition helmcharts.helm.cattle.io',
       'CustomResourceDefinition ingressroutes.traefik.io',
@@ -131,7 +132,8 @@ describe('e2e / kubernetes / move from k3s', function () {
       'ServiceAccount default',
     ])
     deepEqual(await namesIn('objects.json'), [
-      ...['ConfigMap web', 'ConfigMap wiki', 'HelmChart wiki', 'Ingress admin', 'Ingress web', 'IngressRoute legacy'],
+      ...['ConfigMap coredns-custom', 'ConfigMap web', 'ConfigMap wiki'],
+      ...['HelmChart wiki', 'Ingress admin', 'Ingress web', 'IngressRoute legacy'],
       ...['Middleware password', 'Middleware second-password', 'PersistentVolume photos'],
       ...['data-db-0', 'photos', 'wiki'].map((name) => `PersistentVolumeClaim ${name}`),
       ...['Secret ci', 'Secret db', 'Secret sh.helm.release.v1.wiki.v1'],

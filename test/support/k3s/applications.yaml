@@ -176,3 +176,15 @@ spec:
   template:
     metadata: { labels: { app: speaker } }
     spec: { containers: [{ name: speaker, image: quay.io/metallb/speaker }] }
+---
+apiVersion: v1
+kind: ConfigMap
+metadata: { name: coredns-custom, namespace: kube-system }
+data: { debug.override: log }
+---
+apiVersion: v1
+kind: Pod
+metadata: { name: toolbox, namespace: default }
+spec:
+  terminationGracePeriodSeconds: 1
+  containers: [{ name: toolbox, image: postgres:17, command: [sleep, '9999'] }]
