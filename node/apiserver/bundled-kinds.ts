@@ -5,7 +5,7 @@ import { isAlreadyExists, isConflict, isNotFound } from '../client/errors.ts'
 import type { Transport } from '../client/types.ts'
 import { has, objectIn, objectsIn, stringIn } from '../objects/access.ts'
 import type { JsonObject } from '../objects/json.ts'
-import { sameJson } from '../objects/pods/fnv.ts'
+import { isMark, nextToNothing } from '../resources/custom/built-in.ts'
 
 export interface Bundle {
   /** On the namespace kube-system: the cluster has had it. */
@@ -22,18 +22,6 @@ export interface Bundle {
 const mergePatch = 'application/merge-patch+json'
 const markedPath = '/api/v1/namespaces/kube-system'
 const definitionsPath = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions'
-
-/**
- * It owns nothing but that there are annotations: whoever applies other definitions, in whatever way, meets no
- * conflict. Without any entry all fields would count as owned by whoever came before.
- */
-const nextToNothing = (manager: string): JsonObject => ({
-  manager,
-  operation: 'Update',
-  apiVersion: 'apiextensions.k8s.io/v1',
-  fieldsType: 'FieldsV1',
-  fieldsV1: { 'f:metadata': { 'f:annotations': { '.': {} } } },
-})
 
 const pathOf = (definition: JsonObject): string => `${definitionsPath}/${stringIn(definition, 'metadata', 'name')}`
 
@@ -108,9 +96,7 @@ async function disown(
 ): Promise<void> {
   const found = await find(transport, path, signal)
   const entries = objectsIn(found, 'metadata', 'managedFields')
-  const isOwned = entries.some(
-    (entry) => entry['manager'] === manager && !sameJson(entry['fieldsV1'], nextToNothing(manager)['fieldsV1']),
-  )
+  const isOwned = entries.some((entry) => entry['manager'] === manager && !isMark(entry))
   if (!isOwned) return
   const managedFields = [nextToNothing(manager), ...entries.filter((entry) => entry['manager'] !== manager)]
   const metadata = { managedFields, resourceVersion: stringIn(found, 'metadata', 'resourceVersion') }

@@ -3,7 +3,6 @@
 import type { TokenReader } from '../identity/authentication.ts'
 import type { Tokens } from '../identity/tokens.ts'
 import { mastersGroup, nodeOf } from '../identity/users.ts'
-import type { User } from '../identity/users.ts'
 import { imagesResource } from '../objects/images/reference.ts'
 import type { JsonObject } from '../objects/json.ts'
 import { hasResource } from '../objects/releases/changes.ts'
@@ -19,6 +18,7 @@ import { deleteCollection, deleteObject } from './verbs/deleting.ts'
 import { discover, groupsOf } from './documents/discovery.ts'
 import { stateFor } from './access/guest-state.ts'
 import { isPartlySeen } from './access/guest-view.ts'
+import { createForHelm, isHelmOnDefinitions, seenByHelm } from './helm-definitions.ts'
 import type { KubeletConnections } from './kubelets/kubelet-connection.ts'
 import type { NodeView } from './access/node-authorizing.ts'
 import { PodsByNode } from './access/pods-by-node.ts'
@@ -187,7 +187,10 @@ export class Handler {
     if (definition === undefined) return await this.#elsewhere(call, info.group, info.version, forms) ?? this.#unknown(info)
     checkScope(definition, info)
     const namespace = definition.namespaced ? info.namespace : ''
-    const seen = outlinedFor(call, nodeOf(call.user), definition, this.#seenBy(call.user, definition))
+    if (info.verb === 'create' && info.name === '' && isHelmOnDefinitions(call, definition)) {
+      return createForHelm(rest, call, definition, (name) => this.authorize(call, { ...info, verb: 'update', name }))
+    }
+    const seen = outlinedFor(call, nodeOf(call.user), definition, this.#seenBy(call, definition))
     if (info.verb === 'watch' && info.subresource === '') {
       // A watch asks for a quorum only after its headers are sent, which would be too late for a warning.
       if (call.isInProcess !== true && !call.query.get('resourceVersion')) await seen.storage.fresh()
@@ -205,9 +208,10 @@ export class Handler {
   }
 
   /** What the verbs work with. Of some kinds a guest sees only a part, also when it writes: a patch may test and copy what is there. */
-  #seenBy(user: User, definition: ResourceDefinition): Rest {
+  #seenBy(call: Call, definition: ResourceDefinition): Rest {
     const { rest } = this.#deps
-    const node = nodeOf(user)
+    const node = nodeOf(call.user)
+    if (node === undefined && isHelmOnDefinitions(call, definition)) return seenByHelm(rest, call, definition)
     if (node === undefined || !isPartlySeen(rest.storage.prefix(definition, '')) || !rest.isGuest(node)) return rest
     return { ...rest, storage: rest.storage.showing(stateFor(node, rest.storage.store)) }
   }

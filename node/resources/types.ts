@@ -130,4 +130,12 @@ export interface ResourceDefinition<T = unknown> extends ResourceNames {
   readonly holdsDeletion?: (object: JsonOf<T>) => boolean
   /** What changes in an object when its deletion begins, besides metadata (a Namespace's phase). */
   readonly terminate?: (object: JsonOf<T>) => JsonObject
+  /** For an object that is not deleted when a client asks for that: what is stored instead. */
+  readonly kept?: (object: JsonOf<T>) => Kept | undefined
+}
+
+/** An object that outlives its deletion, and what the client is told. */
+export interface Kept {
+  readonly object: JsonObject
+  readonly warning: string
 }

@@ -2,6 +2,7 @@
 import { stringIn } from '../../objects/access.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import { balancerAddresses, exportedAddresses } from './balancer-addresses.ts'
+import { snapshotProtection } from '../snapshots/protection.ts'
 import { defaultIngressClass } from './default-ingress-class.ts'
 import { defaultTolerations } from './default-tolerations.ts'
 import { deviceClaims } from './device-claims.ts'
@@ -44,7 +45,7 @@ const guards: readonly AdmissionPlugin[] = [limitRanger, nodeRestriction, oneDef
 /** Those that only judge, and see the object as it would be stored. */
 const judges: readonly AdmissionPlugin[] = [
   teamSettings, mountableSecrets, podSecurity, podResize, runtimeOverhead, laterValues, claimWarnings, serviceRanges, deviceClaims,
-  balancerAddresses, grantsSetting, allowSetting, projectGrants, importWarnings,
+  balancerAddresses, grantsSetting, allowSetting, projectGrants, snapshotProtection, importWarnings,
 ]
 
 /** Whether the cluster has any such configuration that may be for the request. What asks them is loaded with the first. */

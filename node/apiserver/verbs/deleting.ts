@@ -74,8 +74,16 @@ async function planDeletion(
   const object = rest.storage.decode(definition, stored)
   checkPreconditions(definition, name, object, stored, options)
   await admit({ operation: 'delete', definition, subresource: '', namespace, name, user: call.user, object, old: object, dryRun: options.dryRun, warn: () => undefined }, admissionWorld(rest))
-  const marked = markDeleted(definition, object, options, rest.clock.wallMs())
   const guards = [versionGuard(stored, 'again')]
+  const kept = definition.kept?.(object)
+  if (kept !== undefined) {
+    const put = putObject(stored.key, definition, withMetadata(kept.object, { resourceVersion: undefined }))
+    // kubectl waits until no object has the uid in the answer, so the answer has none.
+    const value = statusValue(definition, name, '')
+    const answer: Answer = { kind: 'value', code: 200, value, warnings: [kept.warning] }
+    return { guards, writes: options.dryRun ? [] : [put], answer: () => answer }
+  }
+  const marked = markDeleted(definition, object, options, rest.clock.wallMs())
   if (!isFinished(definition, marked)) {
     if (isEqual(marked, object)) return { guards, writes: [], answer: () => ({ kind: 'object', code: 200, definition, bytes: stored.value, revision: stored.revision }) }
     if (options.dryRun) return { guards, writes: [], answer: () => ({ kind: 'value', code: 200, value: marked, definition }) }

@@ -7,6 +7,7 @@ import { cleanupFinalizer } from '../../objects/finalizers.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import { name } from '../cells.ts'
 import { createdAt, defineKind } from '../kind.ts'
+import { keptDefinition } from './built-in.ts'
 import type { CustomResourceDefinition, CustomResourceDefinitionSpec } from '../../objects/generated/apiextensions-v1.ts'
 import type { JsonOf } from '../../objects/typed-json.ts'
 
@@ -40,6 +41,7 @@ export const customResourceDefinitions = {
     prepare: (object, _old, context) => (context.subresource === 'status' ? object : noteStored(object)),
     cells: (object) => [name(object), createdAt(object) ?? null],
   }),
+  kept: keptDefinition,
   terminate: (definition: JsonOf<CustomResourceDefinition>): JsonObject => {
     const finalizers = stringsIn(definition, 'metadata', 'finalizers')
     return finalizers.includes(cleanupFinalizer) ? definition : withFields(definition, { metadata: withFields(metadataOf(definition), { finalizers: [...finalizers, cleanupFinalizer] }) })

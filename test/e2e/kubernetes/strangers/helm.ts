@@ -3,6 +3,7 @@
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { snapshotDefinitions } from '../../../../node/apiserver/snapshots/definitions.ts'
 import { run, type TestCluster } from '../../../support/clusters/cluster.ts'
 import { condaProgram } from '../../../support/conda.ts'
 
@@ -88,4 +89,23 @@ export async function testHelm(cluster: TestCluster): Promise<void> {
     ]),
     '',
   )
+}
+
+/** Installs and uninstalls a chart whose templates have the built-in definitions of snapshots. */
+export async function testHelmWithBuiltIn(cluster: TestCluster): Promise<void> {
+  const chart = join(cluster.home, 'driver')
+  mkdirSync(join(chart, 'templates'), { recursive: true })
+  writeFileSync(join(chart, 'Chart.yaml'), 'apiVersion: v2\nname: driver\nversion: 1.0.0\n')
+  const documents = snapshotDefinitions.map((one) => JSON.stringify(one, null, 2))
+  writeFileSync(join(chart, 'templates/definitions.yaml'), documents.join('\n---\n'))
+  const helm = async (...args: readonly string[]): Promise<string> => {
+    const environment = { HOME: cluster.home, KUBECONFIG: cluster.kubeconfig }
+    const { status, stderr } = await run(condaProgram('helm'), [...args, '--wait'], environment)
+    equal(status, 0, stderr)
+    return stderr
+  }
+  await helm('install', 'driver', chart)
+  await helm('upgrade', 'driver', chart)
+  match(await helm('uninstall', 'driver'), /volumesnapshots.* were kept/)
+  match(await cluster.kubectl.ok(['get', 'volumesnapshotclasses']), /local-path/)
 }
