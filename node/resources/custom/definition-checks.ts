@@ -63,7 +63,7 @@ function check(errors: FieldErrors, definition: Definition, old: Definition | un
   if (group === '') errors.required('spec.group')
   else checkName(errors, 'spec.group', group, isDomain && !group.includes('.') ? ['should be a domain with at least one dot'] : dnsSubdomain(group))
   errors.oneOf('spec.scope', stringIn(spec, 'scope'), ['Cluster', 'Namespaced'])
-  checkVersions(errors, definition, old)
+  checkVersions(errors, definition)
   const strategy = stringIn(spec, 'conversion', 'strategy')
   if (strategy !== 'None' && isTrue(spec, 'preserveUnknownFields')) errors.invalid('spec.conversion.strategy', strategy, 'must be None if spec.preserveUnknownFields is true')
   checkConversion(errors, objectIn(spec, 'conversion'))
@@ -106,14 +106,9 @@ type Part = keyof typeof sharedPaths
 
 const parts: readonly Part[] = ['schema', 'subresources', 'additionalPrinterColumns', 'selectableFields']
 
-function checkPart(
-  errors: FieldErrors, version: Version, part: Part, path: string, hasStatus: boolean, old: Definition | undefined,
-): void {
+function checkPart(errors: FieldErrors, version: Version, part: Part, path: string, hasStatus: boolean): void {
   const schema = valueIn(version, 'schema', 'openAPIV3Schema')
-  if (part === 'schema' && isObject(schema)) {
-    const isStored = objectsIn(old, 'spec', 'versions').some((stored) => isEqual(stored.schema, version.schema))
-    checkSchema(errors, schema, `${path}.openAPIV3Schema`, hasStatus, isStored)
-  }
+  if (part === 'schema' && isObject(schema)) checkSchema(errors, schema, `${path}.openAPIV3Schema`, hasStatus)
   const status = valueIn(version, 'subresources', 'status')
   if (part === 'subresources' && status !== undefined && !isObject(status)) errors.invalid(`${path}.status`, status, 'must be an object')
   if (part === 'subresources' && has(version, 'subresources', 'scale')) checkScale(errors, objectIn(version, 'subresources', 'scale'), `${path}.scale`)
@@ -121,7 +116,7 @@ function checkPart(
   if (part === 'selectableFields' && has(version, part)) checkSelectable(errors, version, path)
 }
 
-function checkVersions(errors: FieldErrors, definition: Definition, old: Definition | undefined): void {
+function checkVersions(errors: FieldErrors, definition: Definition): void {
   const versions = objectsIn(definition, 'spec', 'versions')
   const names = versions.map((version) => stringIn(version, 'name'))
   const [first] = versions
@@ -132,9 +127,7 @@ function checkVersions(errors: FieldErrors, definition: Definition, old: Definit
     const [path, name] = [`spec.versions[${at}]`, stringIn(version, 'name')]
     checkName(errors, `${path}.name`, name, dns1035Label(name))
     checkDeprecation(errors, version, `${path}.deprecationWarning`)
-    for (const part of parts) {
-      if (!shared.includes(part)) checkPart(errors, version, part, `${path}.${part}`, hasStatus(version), old)
-    }
+    for (const part of parts) if (!shared.includes(part)) checkPart(errors, version, part, `${path}.${part}`, hasStatus(version))
   }
   const shown = versions.length === 0 ? null : versions.map(shownVersion)
   if (new Set(names).size < names.length) errors.invalid('spec.versions', shown, 'must contain unique version names')
@@ -144,8 +137,7 @@ function checkVersions(errors: FieldErrors, definition: Definition, old: Definit
   const given = objectIn(definition, 'spec', 'names')
   for (const field of ['plural', 'singular', 'kind', 'listKind'] as const) if (stringIn(given, field) === '') errors.required(`spec.names.${field}`)
   checkNames(errors, given, 'spec.names')
-  if (first === undefined) return
-  for (const part of shared) checkPart(errors, first, part, sharedPaths[part], versions.some(hasStatus), old)
+  if (first !== undefined) for (const part of shared) checkPart(errors, first, part, sharedPaths[part], versions.some(hasStatus))
 }
 
 function checkDeprecation(errors: FieldErrors, version: Version, path: string): void {

@@ -40,13 +40,8 @@ export function* schemasIn(schema: Props, path: string): Generator<readonly [Pro
 const isUnreadable = (schema: Props): boolean =>
   unsupported.some((field) => has(schema, field)) || Array.isArray(schema.items) || schema['x-kubernetes-preserve-unknown-fields'] === false
 
-/**
- * Adds what is wrong with the schema of a version. One that `isStored` already may cost anything: estimates change
- * between releases, and its definition must stay writable.
- */
-export function checkSchema(
-  errors: FieldErrors, schema: Props, path: string, hasStatus: boolean, isStored = false,
-): void {
+/** Adds what is wrong with the schema of a version. */
+export function checkSchema(errors: FieldErrors, schema: Props, path: string, hasStatus: boolean): void {
   const before = errors.count()
   const all = [...schemasIn(schema, path)]
   if (hasStatus) checkBesideStatus(errors, schema, path)
@@ -59,7 +54,7 @@ export function checkSchema(
   if (isStructural) for (const [one, place] of all) checkDefault(errors, one === schema ? { ...one, 'x-kubernetes-embedded-resource': true } : one, place)
   const beforeNodes = errors.count()
   for (const [one, place] of all) checkNode(errors, one, place)
-  if (isStructural && errors.count() === beforeNodes) checkExpressions(errors, readSchema(schema), path, isStored)
+  if (isStructural && errors.count() === beforeNodes) checkExpressions(errors, readSchema(schema), path)
   if (!isReadable && errors.count() === before) errors.invalid(path, '', "OpenAPIV3Schema 'schema' is not supported")
 }
 
@@ -165,7 +160,7 @@ const shownRule = ({ rule, message, messageExpression, fieldPath, source }: Rule
   Rule: rule, Message: message, MessageExpression: messageExpression, Reason: source.reason ?? null, FieldPath: fieldPath, OptionalOldSelf: source.optionalOldSelf ?? null,
 })
 
-function checkExpressions(errors: FieldErrors, root: Schema, path: string, isStored: boolean): void {
+function checkExpressions(errors: FieldErrors, root: Schema, path: string): void {
   const placeOf = (found: { readonly path: string; readonly rule: Rule }, field: string): string => `${path}${found.path}.x-kubernetes-validations[${found.rule.at}].${field}`
   for (const found of ruleProblems(root)) errors.invalid(placeOf(found, found.field), shownRule(found.rule), found.problem)
   for (const found of rulesUsingOld(root)) {
@@ -175,7 +170,6 @@ function checkExpressions(errors: FieldErrors, root: Schema, path: string, isSto
       errors.invalid(placeOf(found, 'rule'), found.rule.rule, `oldSelf cannot be used on the uncorrelatable portion of the schema within ${path}${found.lostIn}`)
     }
   }
-  if (isStored) return
   const { rules, whole } = costProblems(root)
   for (const found of rules) errors.forbidden(placeOf(found, found.field), found.problem)
   if (whole === undefined) return

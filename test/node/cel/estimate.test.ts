@@ -1,11 +1,10 @@
 // What expressions cost and may cost at most, beside figures of the reference, by which definitions are taken or
 // refused.
-import { deepEqual, match } from 'node:assert/strict'
+import { deepEqual } from 'node:assert/strict'
 import { estimateCost } from '../../../node/cel/estimate.ts'
 import { compileExpression } from '../../../node/cel/expression.ts'
 import { kubernetesFunctions } from '../../../node/cel/library/kubernetes.ts'
 import type { JsonObject } from '../../../node/objects/json.ts'
-import { checkedDefinitions } from '../../../node/resources/custom/definition-checks.ts'
 import { costProblems, ruleProblems } from '../../../node/resources/custom/rules.ts'
 import { declare, sizesOf } from '../../../node/resources/custom/rule-types.ts'
 import { readSchema } from '../../../node/resources/custom/schema.ts'
@@ -88,23 +87,6 @@ describe('cel / costs', () => {
       rows.map(([text, schema]) => read(text, schema).max),
       rows.map(([, , cost]) => cost),
     )
-  })
-
-  it('refuse a new schema, but keep a definition writable whose schema is stored', () => {
-    const definition = (most: number): JsonObject => {
-      const links = { ...list('string', most), 'x-kubernetes-validations': [{ rule: 'self.all(x, isIP(x))' }] }
-      const schema = { openAPIV3Schema: { type: 'object', properties: { links } } }
-      return { spec: { versions: [{ name: 'v1', storage: true, schema }] } }
-    }
-    const random = { uid: () => 'u1', suffix: () => 'x' }
-    const ofCost = (old: JsonObject | undefined): readonly string[] =>
-      checkedDefinitions
-        .validate(definition(100), old, { nowMs: 0, operation: 'update', subresource: '', random })
-        .map(({ detail }) => detail)
-        .filter((detail) => detail.includes('exceeds budget'))
-    match(ofCost(undefined).join(), /factor of 3\.1x/)
-    match(ofCost(definition(99)).join(), /factor of 3\.1x/)
-    deepEqual(ofCost(definition(100)), [])
   })
 
   it('are counted while an expression runs', () => {
