@@ -73,10 +73,10 @@ function samplesOf({ kind, name, parameters: [inner] }: Type): readonly string[]
   if (inner === undefined) return samples[kind === 'opaque' ? name : kind] ?? ['dyn(0)']
   const items = samplesOf(inner)
   if (kind !== 'list') return items.map((item) => `optional.of(${item})`)
-  const written = `[${items.at(-1)}, ${items.at(0)}]`
-  if (inner.kind === 'list') return ['self.rows', written]
-  if (inner.kind === 'parameter') return ['self.strings', written]
-  return inner.kind in scalars ? [`self.${inner.kind}s`, written] : [written]
+  const literal = `[${items.at(-1)}, ${items.at(0)}]`
+  if (inner.kind === 'list') return ['self.rows', literal]
+  if (inner.kind === 'parameter') return ['self.strings', literal]
+  return inner.kind in scalars ? [`self.${inner.kind}s`, literal] : [literal]
 }
 
 function written({ name, isMethod }: Overload, args: readonly string[]): string {
