@@ -64,7 +64,8 @@ export function externalNameRefusal(host: string, from: Namespace | undefined): 
   // A node sends these requests, and no network policy stops a node.
   const grant = `external-name=${host}`
   if (grantsOf(from)?.includes(grant) !== false || serviceKeyOf(host)?.startsWith(`${name}/`) === true) return undefined
-  return `${leads}: the project is confined. An administrator can allow it with: shoal grant ${name} ${shellWord(grant)}`
+  const remedy = `An administrator can allow it with: shoal grant ${name} ${shellWord(grant)}`
+  return `${leads}: the project is confined. ${remedy}`
 }
 
 /** Traefik goes by the port unless it is told otherwise. That is also all that is known of an external host. */

@@ -49,8 +49,8 @@ describe('apiserver / admission / foreign settings', function () {
     ]
     for (const domain of domains) {
       const metadata = { name: 'map', annotations: { [`${domain}/auth-new`]: 'x' } }
-      const expected = `ConfigMap default/map: The annotation ${domain}/auth-new has no effect on this ConfigMap in Shoal.`
-      equal(await warnings(`${core}/configmaps`, { metadata }), expected)
+      const expected = `The annotation ${domain}/auth-new has no effect on this ConfigMap in Shoal.`
+      equal(await warnings(`${core}/configmaps`, { metadata }), `ConfigMap default/map: ${expected}`)
     }
   })
 
