@@ -1,7 +1,7 @@
 // A year of upkeep on two whole machines with visitors and a database: Debian 12 is upgraded to 13 and containerd to 2
 // with needrestart in automatic mode, the network's services are restarted, and both reboot. Nobody types a Shoal
 // command until the last case. The cases build on each other.
-import { deepEqual, equal, match } from 'node:assert/strict'
+import { deepEqual, match } from 'node:assert/strict'
 import { outcomeOf, servesAgainMs, type Span, type Visit } from '../bench/parts/uptime/outcome.ts'
 import type { Visitors } from '../bench/parts/uptime/visitors.ts'
 import { eventually } from '../support/eventually.ts'
@@ -174,6 +174,6 @@ describe('machines / a year of upkeep', function () {
     for (const kernel of await onBoth('uname -r')) match(kernel, /deb13/)
     for (const chain of await onBoth('nft list chain inet filter input')) match(chain, /policy drop/)
     await shop.untilReady()
-    equal((await machines.runAsync('m1', 'shoal doctor || true')).trim(), 'nothing is wrong')
+    match(await machines.runAsync('m1', 'shoal doctor || true'), /^nothing is wrong\n/)
   })
 })

@@ -4,22 +4,22 @@ import { messageOf } from '../../base/errors.ts'
 import type { Logger } from '../../base/logger.ts'
 import { NetlinkSocket } from '../../platform/kernel/netlink-socket.ts'
 import { listTable } from '../nft.ts'
-import { type BridgedPods, bridgeTable } from '../overlay/bridged.ts'
+import { bridgeTable } from '../overlay/bridged.ts'
 import { creation, type OwnedTable } from './messages.ts'
-import { bridgeGuard, routerGuard } from './rules.ts'
+import { bridgeGuard, type GuardedPods, routerGuard } from './rules.ts'
 
 const netfilterProtocol = 12
 
 /** Turns a flush of the ruleset into a short delay for Pods' connections. It needs Linux 5.13. */
 export class FlushGuard {
-  readonly #pods: readonly BridgedPods[]
+  readonly #pods: readonly GuardedPods[]
   readonly #logger: Logger
   readonly #tried = new Set<OwnedTable['family']>()
   #socket: NetlinkSocket | undefined
   /** Settles when the socket is no longer in use. */
   #idle: Promise<void> = Promise.resolve()
 
-  constructor(pods: readonly BridgedPods[], logger: Logger) {
+  constructor(pods: readonly GuardedPods[], logger: Logger) {
     this.#pods = pods
     this.#logger = logger
   }
@@ -40,7 +40,7 @@ export class FlushGuard {
   }
 
   async #createMissing(): Promise<void> {
-    for (const { family } of this.#pods) await this.#create(routerGuard(family))
+    for (const pods of this.#pods) await this.#create(routerGuard(pods))
     // Where the bridge has no table, it rightly carries the packets between Pods itself.
     const needsBridgeGuard = !this.#tried.has('bridge') && (await listTable(bridgeTable)) !== ''
     if (needsBridgeGuard) await this.#create(bridgeGuard(this.#pods))

@@ -1,10 +1,10 @@
-// Encodes a table of nftables that belongs to a socket, with rules that drop packets, as netlink messages. Pure.
+// Encodes a table of nftables that belongs to a socket, with its rules, as netlink messages. Pure.
 // The numbers are those of linux/netfilter/nf_tables.h. Headers are little-endian, as all supported machines are.
 
 /** What a condition reads from a packet. */
 export type Field =
   | { readonly kind: 'meta' | 'ct'; readonly key: number }
-  | { readonly kind: 'payload'; readonly offset: number }
+  | { readonly kind: 'payload'; readonly header: keyof typeof payloadBases; readonly offset: number }
 
 /** Holds if the field, with only the bits of the mask, has the value. */
 export interface Condition {
@@ -13,14 +13,19 @@ export interface Condition {
   readonly mask?: Buffer
 }
 
+/** It acts if all conditions hold. A port is the new destination of the connection. */
+export interface Rule {
+  readonly conditions: readonly Condition[]
+  readonly action: keyof typeof verdicts | { readonly port: Buffer }
+}
+
 /** A base chain that accepts by default. */
 export interface Chain {
   readonly name: string
   readonly type: 'filter' | 'nat'
   readonly hook: keyof typeof hooks
   readonly priority: number
-  /** One rule each. A packet is dropped if all conditions of a rule hold. */
-  readonly drops: readonly (readonly Condition[])[]
+  readonly rules: readonly Rule[]
 }
 
 /** A table that only its socket can change or delete. */
@@ -36,9 +41,10 @@ const subsystem = 10
 const types = { begin: 16, end: 17, table: subsystem << 8, chain: (subsystem << 8) + 3, rule: (subsystem << 8) + 6 }
 const flags = { request: 0x1, createAndAppend: 0xc_01, owner: 0x2, nested: 0x80_00 }
 const registers = { verdict: 0, first: 1 }
-const networkHeader = 1
+const payloadBases = { network: 1, transport: 2 } as const
+const verdicts = { drop: 0, accept: 1 } as const
 const equal = 0
-const drop = 0
+const destinationNat = 1
 
 function attribute(type: number, payload: Buffer): Buffer {
   const header = Buffer.alloc(4)
@@ -62,7 +68,8 @@ const expression = (name: string, ...parts: Buffer[]): Buffer => nested(1, text(
 function load(field: Field, length: number): Buffer {
   const target = integer(1, registers.first)
   if (field.kind !== 'payload') return expression(field.kind, target, integer(2, field.key))
-  return expression('payload', target, integer(2, networkHeader), integer(3, field.offset), integer(4, length))
+  const place = [integer(2, payloadBases[field.header]), integer(3, field.offset), integer(4, length)]
+  return expression('payload', target, ...place)
 }
 
 function masking(mask: Buffer): Buffer {
@@ -76,6 +83,17 @@ function expressionsOf({ field, value, mask }: Condition): readonly Buffer[] {
   return [load(field, value.length), ...(mask === undefined ? [] : [masking(mask)]), comparison]
 }
 
+function actionOf({ action }: Rule, family: number): readonly Buffer[] {
+  if (typeof action === 'string') {
+    const verdict = nested(2, integer(1, verdicts[action]))
+    return [expression('immediate', integer(1, registers.verdict), nested(2, verdict))]
+  }
+  return [
+    expression('immediate', integer(1, registers.first), data(2, action.port)),
+    expression('nat', integer(1, destinationNat), integer(2, family), integer(5, registers.first)),
+  ]
+}
+
 function message(type: number, family: number, ...attributes: Buffer[]): Buffer {
   const isDelimiter = type === types.begin || type === types.end
   const whole = Buffer.concat([Buffer.alloc(20), ...attributes])
@@ -87,15 +105,14 @@ function message(type: number, family: number, ...attributes: Buffer[]): Buffer 
   return whole
 }
 
-function chainMessages(table: OwnedTable, { name, type, hook, priority, drops }: Chain): readonly Buffer[] {
+function chainMessages(table: OwnedTable, { name, type, hook, priority, rules }: Chain): readonly Buffer[] {
   const family = families[table.family]
   const inTable = text(1, table.name)
   const position = nested(4, integer(1, hooks[hook]), integer(2, priority))
-  const verdict = expression('immediate', integer(1, registers.verdict), nested(2, nested(2, integer(1, drop))))
-  const rules = drops.map((conditions) => nested(4, ...conditions.flatMap(expressionsOf), verdict))
+  const encoded = rules.map((rule) => nested(4, ...rule.conditions.flatMap(expressionsOf), ...actionOf(rule, family)))
   return [
     message(types.chain, family, inTable, text(3, name), position, text(7, type)),
-    ...rules.map((rule) => message(types.rule, family, inTable, text(2, name), rule)),
+    ...encoded.map((rule) => message(types.rule, family, inTable, text(2, name), rule)),
   ]
 }
 

@@ -1,5 +1,6 @@
 // `flush ruleset` on a machine with two Pods, with the real kernel: connections wait for the proxy's tables.
 import { deepEqual, equal } from 'node:assert/strict'
+import { dnsServerPort } from '../../../../node/objects/services/fixed-addresses.ts'
 import { onOwnMachine, sources } from '../../../support/network/own-machine.ts'
 
 const machine = `
@@ -21,7 +22,7 @@ inPod(3, 'socat', 'TCP6-LISTEN:8080,fork', 'PIPE')
 await until(() => sh('ip netns exec pod3 ss -ltn').includes(':8080'))
 
 const driver = new NftDriver([
-  { family: 'IPv4', podCidr: '10.244.1.0/24', clusterCidr: '10.244.0.0/16', outside: 'lo' },
+  { family: 'IPv4', podCidr: '10.244.1.0/24', clusterCidr: '10.244.0.0/16', outside: 'lo', dnsAddress: '10.96.0.10' },
   { family: 'IPv6', podCidr: 'fd00:1::/64', clusterCidr: 'fd00::/16', outside: 'lo' },
 ], logger)
 const service = (address, backend) =>
@@ -33,8 +34,8 @@ const load = async () => {
 await load()
 
 /** Sends a line over its connection. The answer is that line, or "failed". */
-const connection = (target) => {
-  const client = inPod(2, 'socat', '-', 'TCP:' + target)
+const connection = (target, protocol = 'TCP') => {
+  const client = inPod(2, 'socat', '-', protocol + ':' + target)
   const lines = createInterface(client.stdout)[Symbol.asyncIterator]()
   return async (line) => {
     client.stdin.write(line + '\\n')
@@ -45,7 +46,7 @@ const targets = ['10.96.0.3:80', '[fd00:2::3]:80', '10.244.1.3:8080']
 `
 
 const acrossFlush = `
-const open = targets.map(connection)
+const open = targets.map((target) => connection(target))
 for (const send of open) await send('first')
 sh('nft flush ruleset')
 let answered = 0
@@ -62,6 +63,16 @@ describe('network / flush guard', function () {
 
   it('open and new connections wait for the tables, and none passes without them', () => {
     deepEqual(onOwnMachine(machine + acrossFlush), { early: 0, answers: ['open', 'open', 'open', 'new', 'new', 'new'] })
+  })
+
+  it("the cluster's DNS answers meanwhile", () => {
+    const found = onOwnMachine(`${machine}
+      sh('ip addr add 10.96.0.10/32 dev lo')
+      spawn('socat', ['UDP-LISTEN:${dnsServerPort},bind=10.96.0.10', 'PIPE'])
+      await until(() => sh('ss -lun').includes('10.96.0.10'))
+      sh('nft flush ruleset')
+      answer(await connection('10.96.0.10:53', 'UDP')('query'))`)
+    equal(found, 'query')
   })
 
   it('ends with the driver, and then Pods reach each other but no Service', () => {
