@@ -1,19 +1,19 @@
 // Plug-ins for claims, volumes and storage classes that were exported from another cluster, such as k3s. They let these
 // bind to their data, and warn of what is still missing. Shoal's own: Kubernetes releases such a volume.
-import { has, mapField, objectsIn, stringIn, stringsIn, valueIn, withFields } from '../../objects/access.ts'
-import type { PersistentVolume } from '../../objects/generated/core-v1.ts'
-import type { JsonObject } from '../../objects/json.ts'
-import { released } from '../../objects/returning/volumes.ts'
-import { bindCompleted, provisionedBy } from '../../objects/volumes/annotations.ts'
-import { ownProvisioner } from '../../objects/volumes/classes.ts'
+import { has, mapField, objectsIn, stringIn, stringsIn, valueIn, withFields } from '../../../objects/access.ts'
+import type { PersistentVolume } from '../../../objects/generated/core-v1.ts'
+import type { JsonObject } from '../../../objects/json.ts'
+import { released } from '../../../objects/returning/volumes.ts'
+import { bindCompleted, provisionedBy } from '../../../objects/volumes/annotations.ts'
+import { ownProvisioner } from '../../../objects/volumes/classes.ts'
 import {
   importedFolderOf,
   missingVolumeRemedy,
   otherNodeRemedy,
   rancherProvisioner,
-} from '../../objects/volumes/imported.ts'
-import { findFresh } from './find-fresh.ts'
-import type { AdmissionPlugin, AdmissionRequest, AdmissionWorld } from './types.ts'
+} from '../../../objects/volumes/imported.ts'
+import { findFresh } from '../find-fresh.ts'
+import type { AdmissionPlugin, AdmissionRequest, AdmissionWorld } from '../types.ts'
 
 const volumes = 'persistentvolumes'
 const claims = 'persistentvolumeclaims'

@@ -1,11 +1,11 @@
 // Keeps the definitions of snapshots while Shoal has snapshots of its own. A CSI driver's instructions for uninstalling
 // often delete these definitions, and with them would go the copies of volumes that the driver never had.
-import { stringIn } from '../../objects/access.ts'
-import { ownProvisioner } from '../../objects/volumes/classes.ts'
-import { snapshotGroup } from '../../objects/volumes/snapshots.ts'
-import { originOf } from '../../resources/custom/built-in.ts'
-import type { AdmissionPlugin } from '../admission/types.ts'
-import { forbidden } from '../status.ts'
+import { stringIn } from '../../../objects/access.ts'
+import { ownProvisioner } from '../../../objects/volumes/classes.ts'
+import { snapshotGroup } from '../../../objects/volumes/snapshots.ts'
+import { originOf } from '../../../resources/custom/built-in.ts'
+import type { AdmissionPlugin } from '../types.ts'
+import { forbidden } from '../../status.ts'
 
 const contents = 'volumesnapshotcontents'
 
