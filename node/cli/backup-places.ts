@@ -5,6 +5,7 @@ import { stat } from 'node:fs/promises'
 import { basename, dirname, join, resolve } from 'node:path'
 import type { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
+import { placeFailed } from '../backup/errors.ts'
 import { bucketAccess, variablesOf } from '../backup/places/access.ts'
 import { FolderPlace } from '../backup/places/folder.ts'
 import { isBucket, openPlace } from '../backup/places/place.ts'
@@ -81,6 +82,8 @@ export async function sourceAt(
   { prefix, isFile, choose }: Naming,
 ): Promise<Source> {
   const path = isBucket(given) ? given : resolve(given)
+  if (!isBucket(given) && (await stat(path).catch(ifMissing(undefined))) === undefined)
+    throw placeFailed.make({ address: path, doing: 'find a backup', reason: 'there is no such file or folder' })
   const isWhole = isBucket(given) ? !isFile(given.split('?')[0] ?? '') : await isFolder(path)
   if (!isBucket(given) && !isWhole)
     return { open: () => new FolderPlace(dirname(path)).open(basename(path)), place: dirname(path), isChosen: false }

@@ -153,7 +153,7 @@ describe('cli / verbs / backup and restore', () => {
       (await command.ask('restore', path('shoal-2026-01-02T00-00-00Z.backup'), '--dry-run')).out.slice(1, 3),
       answer.lines,
     )
-    match((await command.ask('restore', path('missing'))).err.join('\n'), /there is no such file/)
+    match((await command.ask('restore', path('missing'))).err.join('\n'), /in \S+\/missing: there is no such file/)
   })
 
   it('asks before it sets objects back', async () => {
