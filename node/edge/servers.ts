@@ -107,7 +107,8 @@ export class EdgeServers {
     if (order.kind === 'table' && this.#ingress === undefined) {
       // A cluster without Ingresses and Gateways never loads the proxy.
       const { IngressHost } = await import('../ingress/proxy/host.ts')
-      const edge = { dataDirectory: this.#settings.dataDirectory, logger: this.#deps.telemetry.logger }
+      const { dataDirectory, dnsAddress, dnsPort } = this.#settings
+      const edge = { dataDirectory, logger: this.#deps.telemetry.logger, dnsServer: `${dnsAddress}:${dnsPort}` }
       this.#ingress = new IngressHost(
         (report) => this.#deps.report({ kind: 'proxy', report }),
         this.#deps.listeners,

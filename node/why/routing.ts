@@ -7,6 +7,7 @@ import { commonHosts } from '../ingress/model/gateway/hostnames.ts'
 import type { HttpMatch, HttpRoute } from '../ingress/model/gateway/types.ts'
 import type { Ingress } from '../objects/generated/networking-v1.ts'
 import { readAnnotations } from '../ingress/model/ingress/annotations.ts'
+import { externalNameOf, serviceKeyOf } from '../ingress/model/ingress/destinations.ts'
 import { normalPath } from '../ingress/model/ingress/paths.ts'
 import { isOwnIngress } from '../objects/services/ingress-class.ts'
 import { subjectOf } from './answer.ts'
@@ -17,7 +18,7 @@ import { entrancesOf, listenerCertificate, routeCauses } from './gateway.ts'
 import { claimsIn, ingressCertificate, ruleCauses, rulesOf } from './ingress.ts'
 import { kinds } from './kinds.ts'
 import type { Kind, Route } from './kinds.ts'
-import type { World } from './world.ts'
+import { ifThere, type World } from './world.ts'
 
 /** What a URL asks for. */
 export interface Request {
@@ -43,6 +44,8 @@ export interface Candidate {
   readonly rank: readonly number[]
   /** The Services that it leads to. */
   readonly services: readonly string[]
+  /** The host outside the cluster that it leads to, if its Service is an ExternalName. */
+  readonly externalHost?: () => string | undefined
   readonly certificate: () => Certificate
   /** What is wrong with the rule and behind it. */
   readonly causes: () => readonly Cause[]
@@ -81,6 +84,11 @@ function ofIngress(ingress: Ingress, request: Request, world: World): readonly C
           Number(!isCanary),
         ],
         services: backend.service === undefined ? [] : [backend.service.name],
+        externalHost: () => {
+          const service = backend.service && ifThere(world.get(kinds.services, namespace, backend.service.name))
+          const name = service && externalNameOf(service)
+          return name !== undefined && serviceKeyOf(name) === undefined ? name : undefined
+        },
         certificate: () => ingressCertificate(ingress, host, world),
         causes: () => ruleCauses(ingress, [rule], [], world),
       }

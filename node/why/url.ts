@@ -284,7 +284,9 @@ function noRule({ host, path, port }: Request, candidates: readonly Candidate[],
 function routeLink(rule: Candidate): Link {
   const { owner, path, services } = rule
   const causes = rule.causes()
-  const to = services.length === 0 ? '' : ` to the Service ${listed(services)}, which is healthy`
+  const external = rule.externalHost?.()
+  const state = external === undefined ? 'which is healthy' : `which names the external host ${external}`
+  const to = services.length === 0 ? '' : ` to the Service ${listed(services)}, ${state}`
   if (isWell({ causes }))
     return { holds: `The ${owner.kind.kind} ${owner.namespace}/${owner.name} has the rule ${path}${to}.`, causes }
   return {
@@ -296,13 +298,25 @@ function routeLink(rule: Candidate): Link {
   }
 }
 
+/** What a server error means if the request goes to a host outside the cluster. */
+function externalCause(status: number, request: Request, world: World): Cause | undefined {
+  const rule = candidatesFor(request, world).find(({ fitsPath }) => fitsPath)
+  const host = rule?.externalHost?.()
+  if (host === undefined) return undefined
+  const what = status === 502 ? 'has no address, refuses the connection or does not speak HTTP' : 'fails or is too slow'
+  const remedy = `Check that ${host} has an address in DNS or in coredns-custom, and that the nodes reach its port.`
+  return broken('url-error-status', `It answers ${status}: the external host ${host} ${what}`, remedy)
+}
+
 /** What an answer means when all before it is well. */
-function statusCause(status: number, path: string): Cause | undefined {
+function statusCause(status: number, request: Request, world: World): Cause | undefined {
+  const external = status >= 500 ? externalCause(status, request, world) : undefined
+  if (external !== undefined) return external
   if (status === 404)
     return broken(
       'url-error-status',
       'It answers 404, though a rule matches',
-      `The program itself has nothing at ${path}, or expects the path rewritten.`,
+      `The program itself has nothing at ${request.path}, or expects the path rewritten.`,
     )
   if (status === 502)
     return broken(
@@ -337,10 +351,8 @@ function foreignAnswer({ address, status }: Attempt, host: string, world: World)
 }
 
 function answerLink(visit: Visit, isOwnAddress: boolean, world: World): Link {
-  const {
-    request: { host, path },
-    attempts,
-  } = visit
+  const { request, attempts } = visit
+  const { host } = request
   const causes = attempts.flatMap((attempt) => {
     const { address, failure, status, isLoop, source } = attempt
     if (isLoop === true) return [redirectLoop]
@@ -354,7 +366,7 @@ function answerLink(visit: Visit, isOwnAddress: boolean, world: World): Link {
           'Does the program speak HTTP there? Its log may say more.',
         ),
       ]
-    return status === undefined ? [] : (statusCause(status, path) ?? [])
+    return status === undefined ? [] : (statusCause(status, request, world) ?? [])
   })
   const isProven = attempts.every(({ source }) => source === 'cluster')
   const strangers = isOwnAddress || isProven ? [] : strangersIn(visit, world)

@@ -4,6 +4,7 @@ import { type Logger, silentLogger } from '../../base/logger.ts'
 import { Listeners } from '../../network/listeners.ts'
 import type { IngressPorts } from './doors.ts'
 import type { EndpointNews } from './endpoints.ts'
+import { useClusterDns } from './resolving.ts'
 import type { CertificateOrigin, ServedCertificate, TableNews } from './routing.ts'
 import { IngressServer, type ServerParts } from './server.ts'
 import { ThreadPool } from './threads/pool.ts'
@@ -39,6 +40,8 @@ export interface EdgeDeps {
   /** The daemon's, which holds the access log and buffered requests. */
   readonly dataDirectory: string
   readonly logger: Logger
+  /** The cluster's DNS server on this node, as `address:port`. */
+  readonly dnsServer?: string
 }
 
 /** See the head of this file. */
@@ -54,6 +57,7 @@ export class IngressHost {
 
   constructor(report: (report: IngressReport) => void, listeners: Listeners, edge?: EdgeDeps) {
     this.#accessLog = edge && new AccessLogWriter(edge.dataDirectory, edge.logger)
+    useClusterDns(edge?.dnsServer)
     this.#report = report
     this.#edge = edge
     this.#listeners = listeners

@@ -101,6 +101,11 @@ describe('cli / why / sites', function () {
     await cluster.apply('home', named('alias', 'sick.shop.svc.cluster.local'))
     const inHome = (target: string, wanted: RegExp): Promise<string> => cluster.says([target, '-n', 'home'], wanted)
     await inHome('ing/nas', /^It serves nas\.example\.test.*\n.*ExternalName nas\.lan, port 80, which was not checked/)
+    const failing = await visited(
+      `http://nas.example.test:${ports.plain}/502`,
+      /names the external host nas\.lan\.\nIt answers 502: the external host nas\.lan has no address/,
+    )
+    doesNotMatch(failing, /Pods/)
     await inHome('ing/local', /^Requests for local\.example\.test\/ are refused\. .*loopback/)
     await inHome('ing/admin', /^Requests for admin\.example\.test\/ are refused\. .*service\.middlewares/)
     await inHome('svc/admin', /service\.middlewares.*closes all Ingress and Gateway routes/)

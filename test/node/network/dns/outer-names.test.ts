@@ -8,6 +8,7 @@ import { noMetrics } from '../../../../node/base/metrics.ts'
 import { createClient } from '../../../../node/client/client.ts'
 import { Informers } from '../../../../node/client/informers.ts'
 import { configMaps } from '../../../../node/client/resource-types.ts'
+import { lookupBackend, useClusterDns } from '../../../../node/ingress/proxy/resolving.ts'
 import { FollowedZone } from '../../../../node/network/dns/followed-zone.ts'
 import { DnsServer } from '../../../../node/network/dns/server.ts'
 import { codeMask } from '../../../../node/network/dns/upstreams.ts'
@@ -92,6 +93,17 @@ describe('network / dns / outer names', () => {
     deepEqual(await lookUp('nas.kube-system.svc.cluster.local'), ['nas.lan', '192.0.2.7'])
     api.remove(`${system}/configmaps/coredns-custom`)
     deepEqual(await lookUp('nas.lan'), 'failed')
+  })
+
+  it('the Ingress proxy finds custom hosts too, but none on the loopback', async () => {
+    putCustom('hosts {\n192.0.2.7 nas.lan\n127.0.0.1 self.lan\n}')
+    await settle(12)
+    useClusterDns(`${loopback}:${server.port()}`)
+    endings.push(() => useClusterDns(undefined))
+    const dialled = (host: string): Promise<unknown> =>
+      new Promise((resolve) => lookupBackend(host, {}, (error, address) => resolve(error?.message ?? address)))
+    deepEqual(await dialled('nas.lan'), '192.0.2.7')
+    deepEqual(await dialled('self.lan'), 'self.lan has no address that may be published')
   })
 
   it('keeps the custom hosts while a new daemon has not read the ConfigMap', async () => {
