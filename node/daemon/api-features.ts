@@ -1,5 +1,6 @@
 // Connects Shoal's features to the API server.
 import { foreignSettings } from '../apiserver/admission/foreign-settings.ts'
+import { missingReferences } from '../apiserver/admission/missing-references.ts'
 import type { ApiFeatures } from '../apiserver/features.ts'
 import { controlRoutes } from '../control/routes.ts'
 import { copySettings } from '../copies/admission/copy-settings.ts'
@@ -15,7 +16,15 @@ import { trustedProxyChecks } from '../ingress/api/trusted-proxies.ts'
 /** The `features` of `createApiServer`. */
 export const apiFeatures: ApiFeatures = {
   admission: {
-    judges: [trustedProxyChecks, siteOptionChecks, foreignSettings, ingressWarnings, copySettings, replaceRequests],
+    judges: [
+      trustedProxyChecks,
+      siteOptionChecks,
+      foreignSettings,
+      missingReferences,
+      ingressWarnings,
+      copySettings,
+      replaceRequests,
+    ],
     mayGuestWriteVolume: isGuestsToWrite,
   },
   nodeNeedsSecret: isKeyOfOwnVolume,

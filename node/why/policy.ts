@@ -2,8 +2,8 @@
 // closed to all, or to the proxy, and senders that a rule names and that may not send. Pure.
 // Source: Kubernetes documentation, "Network Policies"; docs/services.md for where the proxy's requests come from.
 import { broken, note } from '../base/findings/finding.ts'
-import { addressRange, overlaps } from '../objects/address-ranges.ts'
-import type { Node, Pod } from '../objects/generated/core-v1.ts'
+import { admitsPeers, proxyRemedy } from '../ingress/model/ingress/network-policies.ts'
+import type { Pod } from '../objects/generated/core-v1.ts'
 import type { NetworkPolicy, NetworkPolicyIngressRule, NetworkPolicyPeer } from '../objects/generated/networking-v1.ts'
 import { selects } from '../objects/pods/label-match.ts'
 import { isPodActive } from '../objects/pods/lifecycle.ts'
@@ -46,17 +46,6 @@ function opens(
       (range) => range.protocol === protocol.toLowerCase() && range.first <= number && number <= range.last,
     ) ?? true
   )
-}
-
-/** Whether a rule lets peers in. Each has addresses of its own, and one in its range of Pods. */
-function admitsPeers({ from = [] }: NetworkPolicyIngressRule, nodes: readonly Node[] | undefined): boolean {
-  const blocks = from.flatMap(({ ipBlock }) => addressRange(ipBlock?.cidr ?? '') ?? [])
-  if (from.length === 0 || (nodes === undefined && blocks.length > 0)) return true
-  const texts = (nodes ?? []).flatMap(({ spec, status }) => [
-    ...(spec?.podCIDRs ?? []),
-    ...(status?.addresses ?? []).map(({ address }) => address),
-  ])
-  return texts.flatMap((text) => addressRange(text) ?? []).some((own) => blocks.some((block) => overlaps(own, block)))
 }
 
 /** Whether a peer in a rule of the Pod's own namespace may mean it. What cannot be told counts as a yes. */
@@ -150,12 +139,11 @@ export function policyCauses(pod: Pod, port: PodPort, isProxied: boolean, world:
   const nodes = world.list(kinds.nodes)
   // What comes from a Pod's own machine is always let in.
   if (nodes?.length === 1 || rules.some((rule) => admitsPeers(rule, nodes))) return []
-  const remedy = `Requests through the proxy come from the nodes, which no selector matches. Add an ingress rule for port ${port.number} without \`from\`, or with an ipBlock.`
   return [
     broken(
       'policy-ingress',
       `Port ${port.number} of its Pods is closed to the proxies of other nodes by ${which}`,
-      remedy,
+      proxyRemedy(`port ${port.number}`),
     ),
   ]
 }

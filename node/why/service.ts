@@ -2,6 +2,7 @@
 // endpoints it has is read from its EndpointSlices, as the proxies do. Pure.
 import { broken, note, waiting } from '../base/findings/finding.ts'
 import { unhonouredOn } from '../objects/foreign/annotations.ts'
+import { foreignClassRemedy } from '../objects/foreign/balancers.ts'
 import type { ContainerPort, Pod, PodTemplateSpec, Service, ServicePort } from '../objects/generated/core-v1.ts'
 import type { EndpointSlice } from '../objects/generated/discovery-v1.ts'
 import { containsLabels } from '../objects/pods/label-match.ts'
@@ -10,7 +11,7 @@ import { isOfProject } from '../objects/pods/projects.ts'
 import { requestsOf } from '../objects/services/address-requests.ts'
 import { endpointsIn, hasOtherProxy, serviceNameLabel } from '../objects/services/endpoints.ts'
 import { servesEveryPort } from '../objects/services/every-port.ts'
-import { addressesOf, ownAddressesOf } from '../objects/services/load-balancer.ts'
+import { addressesOf, isOwnBalancer, ownAddressesOf } from '../objects/services/load-balancer.ts'
 import { isOnPeers, onPeersAdvice } from '../objects/services/on-peers.ts'
 import { hasLasted, isWell, leadingTo, subjectOf } from './answer.ts'
 import type { Answer, Cause } from './answer.ts'
@@ -64,18 +65,13 @@ function addressCauses(service: Service, world: World): readonly Cause[] {
   const what = hasOther ? `It does not have the address ${asked.address}` : 'It has no external address'
   const said = world.warningOf(service)?.message
   if (said !== undefined) return [broken('address-missing', what, said)]
-  if (!hasLasted(metadata.creationTimestamp, longestSettlingMs, world.nowMs))
-    return [waiting('address-missing', `${what} yet`)]
-  const balancer = spec.loadBalancerClass
-  return [
-    broken(
-      'address-missing',
-      what,
-      balancer === undefined
-        ? `Create an AddressPool with a free address. ${onPeersAdvice}.`
-        : `Check that the load balancer of the class ${balancer} is running.`,
-    ),
-  ]
+  const isLate = hasLasted(metadata.creationTimestamp, longestSettlingMs, world.nowMs)
+  if (!isOwnBalancer(spec.type, spec.loadBalancerClass)) {
+    const cause = `${what}: Shoal leaves its loadBalancerClass ${spec.loadBalancerClass} to another load balancer`
+    return [(isLate ? broken : waiting)('address-missing', cause, `Check that it is running. ${foreignClassRemedy}`)]
+  }
+  if (!isLate) return [waiting('address-missing', `${what} yet`)]
+  return [broken('address-missing', what, `Create an AddressPool with a free address. ${onPeersAdvice}.`)]
 }
 
 /** Routes that are closed are a fault of their Ingress or Gateway: another proxy may serve the Service. */

@@ -1,11 +1,13 @@
 // Tells whoever writes an Ingress or an IngressClass which annotations are not honoured, and whether routes answer 503
-// for them; and whoever writes a Service, if no Ingress may follow its external name. It refuses nothing: a Secret may
-// come later, and a chart must stay installable while its values are put right.
+// for them; whoever writes a Service, if no Ingress may follow its external name; and whoever writes a NetworkPolicy,
+// if it is for another proxy. It refuses nothing: a Secret may come later, and a chart must stay installable while its
+// values are put right.
 import { proxyImages } from '../../objects/foreign/kinds.ts'
-import type { Namespace, Secret, Service } from '../../objects/generated/core-v1.ts'
-import type { Ingress, IngressClass } from '../../objects/generated/networking-v1.ts'
+import type { Namespace, Node, Secret, Service } from '../../objects/generated/core-v1.ts'
+import type { Ingress, IngressClass, NetworkPolicy } from '../../objects/generated/networking-v1.ts'
 import { externalNameOf, externalNameRefusal } from '../model/ingress/destinations.ts'
 import { closedBackends } from '../model/ingress/faults.ts'
+import { labelsAdmittedInstead, proxyRemedy } from '../model/ingress/network-policies.ts'
 import { objectionsTo, objectionText } from '../model/ingress/objections.ts'
 import { patternFaults } from '../model/ingress/pattern-faults.ts'
 import type { JsonObject } from '../../objects/json.ts'
@@ -81,18 +83,33 @@ function ofClass(own: IngressClass): readonly string[] {
   )
 }
 
+/** The Pods and namespaces of a proxy are labelled with the name that its images have. */
+function ofPolicy({ spec }: NetworkPolicy, world: AdmissionWorld): readonly string[] {
+  if (spec?.policyTypes?.includes('Ingress') !== true) return []
+  const nodes = [...world.all('', 'nodes')].map((one) => asTyped<Node>(one))
+  const admitted = labelsAdmittedInstead(spec.ingress ?? [], nodes)
+  return [...proxyImages.values()].flatMap((image) => {
+    const name = admitted.find((value) => image.test(value))
+    if (name === undefined || isInstalled(image, world)) return []
+    const effect = "Shoal's proxy is not admitted, so sites answer 502 through every node but their Pod's own"
+    return [`It admits the Pods of ${name}, which is not installed. ${effect}. ${proxyRemedy("the Pods' port")}`]
+  })
+}
+
 export const ingressWarnings: AdmissionPlugin = {
   name: 'IngressWarnings',
   handles: ({ operation, definition, subresource }) =>
     (operation === 'create' || operation === 'update') &&
     subresource === '' &&
-    ['/services', `${group}/ingresses`, `${group}/ingressclasses`].includes(
+    ['/services', `${group}/ingresses`, `${group}/ingressclasses`, `${group}/networkpolicies`].includes(
       `${definition.group}/${definition.resource}`,
     ),
   admit: async (request, world) => {
     const { definition, object } = request
     if (definition.resource === 'services') warnAbout(request, ofService(asTyped<Service>(object), world))
     else if (definition.resource === 'ingresses') warnAbout(request, await ofIngress(asTyped<Ingress>(object), world))
+    else if (definition.resource === 'networkpolicies')
+      warnAbout(request, ofPolicy(asTyped<NetworkPolicy>(object), world))
     else warnAbout(request, ofClass(asTyped<IngressClass>(object)))
     return object
   },

@@ -201,6 +201,12 @@ spec: { selector: { app: renamed }, ports: [{ port: 80 }] }
     )
     await says('service/outside', 'doors', /^It has no external address\n {2}There is no address pool/)
     await says('service/outside', 'doors', /ServiceLB[^]*shoal\.dev\/on-peers=true/)
+    await cluster.apply(
+      'doors',
+      '{apiVersion: v1, kind: Service, metadata: {name: classed}, ' +
+        'spec: {type: LoadBalancer, loadBalancerClass: metallb.io/metallb, ports: [{port: 80}]}}',
+    )
+    await says('service/classed', 'doors', /loadBalancerClass metallb\.io\/metallb to another.*\n.*with no class/)
   })
 
   it('the Services that `shoal deploy` makes are well: on the peers, with every port, and of a Job that does not run', async () => {
