@@ -36,7 +36,7 @@ describe('notify / monitor', () => {
     peers.judge({ name: 'a', peer: 'a', cause: 'runtime', sinceMs: 0, isExcluded: true })
     await peers.pass(1 / 3)
     match(peers.titles.join(), /^Problem: Node a: It is unhealthy: its container runtime does not respond/)
-    match(peers.sent[0]?.text ?? '', /Restart containerd/)
+    match(peers.sent[0]?.text ?? '', /systemctl restart shoal-containerd/)
     await peers.pass(30)
     peers.judge()
     await peers.pass(4)

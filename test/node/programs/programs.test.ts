@@ -108,8 +108,8 @@ describe('programs', () => {
     }
     for (const stage of ['restarting', 'failed'])
       match(said(stage), /was replaced on disk, and it has not worked since\. Install a version that works/)
-    match(said('waiting'), /does not respond\. Restart containerd/)
-    match(said('restarting', 'runtime', 'b'), /does not respond\. Restart containerd/)
+    match(said('waiting'), /does not respond\. .*systemctl restart shoal-containerd/)
+    match(said('restarting', 'runtime', 'b'), /does not respond\. .*systemctl restart shoal-containerd/)
     match(said('restarting', 'slowDisk'), /hangs\. Check the disk/)
   })
 
