@@ -97,13 +97,15 @@ export function openings(context: OpeningContext, bridge: string): readonly Open
  * The chains in nft's list of all chains that look at packets which come in or are forwarded, without those of Shoal.
  */
 export function foreignChains(listed: string): readonly ForeignChain[] {
-  return listed.split(/^(?=table )/m).flatMap((text) => {
+  const chains = listed.split(/^(?=table )/m).flatMap((text): readonly ForeignChain[] => {
     const [, family = '', table = ''] = /^table (ip|ip6|inet) (\S+) \{/.exec(text) ?? []
     if (family === '' || table.startsWith('shoal')) return []
     return [...text.matchAll(/^\tchain (\S+) \{\n\t\ttype filter hook (input|forward) /gm)].map(
       ([, name = '', hook]) => ({ family, table, name, hook: hook === 'input' ? 'input' : 'forward' }),
     )
   })
+  // While rules change, nft 1.1.3 may list a chain many times. It would get Shoal's rules as often.
+  return [...new Map(chains.map((chain) => [JSON.stringify(chain), chain])).values()]
 }
 
 /** Whether the rule is the one for this opening. iptables may have written its matches in another order. */

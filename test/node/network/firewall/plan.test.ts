@@ -21,6 +21,11 @@ table inet firewalld {\n\tchain nat_PREROUTING {\n\t\ttype nat hook prerouting p
     ])
   })
 
+  it('takes a chain once that nft has listed many times', () => {
+    const repeated = '\tchain INPUT {\n\t\ttype filter hook input priority filter; policy drop;\n\t}\n'.repeat(11)
+    deepEqual(foreignChains(`table ip filter {\n${repeated}}\n`), [input])
+  })
+
   it('a chain is closed by its policy, or by a rule for everything', () => {
     deepEqual(
       [
