@@ -91,7 +91,8 @@ describe('resources / custom / rules', () => {
     const rules = [
       '!format.dns1123Label().validate(self).hasValue()', 'isIP(self) ? ip(self).family() == 4 : true', 'isCIDR(self) ? cidr(self).prefixLength() > 8 : true', "matches(self, '^[a-z]')",
       "self.replace('a', 'b', 1) != 'x'", "sets.contains(['a'], ['a'])", "'%s!'.format([self]) != ''", 'isURL(self) ? url(self).getQuery().size() == 0 : true',
-      "isQuantity(self) ? quantity(self).add(quantity('1')).sign() > 0 : true", "quantity('1') == quantity('1000m')", "optional.ofNonZeroValue(self).optMap(v, v + 'x').orValue('') != 'y'",
+      "isQuantity(self) ? quantity(self).add(quantity('1')).sign() > 0 : true",
+      "quantity('1') == quantity('1000m')", 'optional.ofNonZeroValue(self).optMap(v, v.size()).orValue(0) != 1',
     ]
     for (const rule of rules) deepEqual(ask({ ...text, maxLength: 20 }, rule, 'word'), [])
     const whole = readSchema({ type: 'object', properties: { a: { ...text, maxLength: 20, 'x-kubernetes-validations': rules.map((rule) => ({ rule })) } } })
