@@ -2,7 +2,7 @@
 // It refuses nothing, so that a dry run of a whole cluster's manifests lists all differences.
 import { objectIn, objectsIn, stringIn } from '../../objects/access.ts'
 import { type Marked, unhonouredOn } from '../../objects/foreign/annotations.ts'
-import { foreignGroup, foreignKindText } from '../../objects/foreign/kinds.ts'
+import { foreignGroup, foreignKindText, lostProtectionText } from '../../objects/foreign/kinds.ts'
 import type { JsonObject } from '../../objects/json.ts'
 import type { AdmissionPlugin, AdmissionRequest, AdmissionWorld } from './types.ts'
 
@@ -38,8 +38,12 @@ export const foreignSettings: AdmissionPlugin = {
     // Without a definition kubectl sends no object of the kind, so a dry run can only warn of the definition.
     const isDefinition = definition.kind === 'CustomResourceDefinition'
     const foreign = foreignGroup(isDefinition ? stringIn(object, 'spec', 'group') : definition.group)
-    const ofKind = foreign === undefined || isInstalled(foreign.image, world) ? [] : [foreignKindText(foreign)]
-    warnAbout(request, [...ofKind, ...unhonouredOn(definition.kind, markedOf(object)).map(({ text }) => text)])
+    if (foreign !== undefined && !isInstalled(foreign.image, world)) {
+      const lost = lostProtectionText(definition.kind, request.name)
+      warnAbout(request, [foreignKindText(foreign), ...(lost === undefined ? [] : [lost])])
+    }
+    const unhonoured = unhonouredOn(definition.kind, markedOf(object)).map(({ text }) => text)
+    warnAbout(request, unhonoured)
     return object
   },
 }

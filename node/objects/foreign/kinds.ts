@@ -63,6 +63,18 @@ export function foreignKindNamed(word: string): ForeignKinds | undefined {
   return all.find(({ kinds }) => kinds.some((kind) => name === kind || name === `${kind}s`))
 }
 
+/** What an object of such a kind no longer protects, if it can protect routes that do not name it. */
+export function lostProtectionText(kind: string, name: string): string | undefined {
+  const open = 'Protect them with Ingress annotations, or they are open (docs/ingress.md#annotations).'
+  if (kind === 'IngressRoute')
+    return `Its middlewares and TLS options do not protect Ingresses and HTTPRoutes of the same host. ${open}`
+  if (kind === 'TLSOption' && name === 'default')
+    return 'Its clientAuth does not protect Ingresses and HTTPRoutes. Require client certificates at a Gateway instead.'
+  if (kind.startsWith('HelmChart') && name === 'traefik')
+    return `Middlewares and TLS options of Traefik's entry points do not protect Ingresses and HTTPRoutes. ${open}`
+  return undefined
+}
+
 /** What people are told of such a kind. */
 export const foreignKindText = ({ controller, instead }: ForeignKinds): string =>
   `Only ${controller} acts on this kind, and Shoal does not include it. ${instead} (docs/from-k3s.md).`
