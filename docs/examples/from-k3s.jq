@@ -1,5 +1,6 @@
 # Sorts an export of a k3s cluster into the files of docs/from-k3s.md, and removes what only that cluster could use.
-# It does not judge what Shoal supports: the API server does that in the dry run.
+# It does not judge what Shoal supports: the API server does that in the dry run. Where other objects
+# protected a route, it says so on the route, in Traefik's own annotations. This file must remain ASCII.
 #   jq -r --arg file base.json --arg without 'metallb|kube-vip' -f from-k3s.jq k3s.json
 
 def among(values): . as $value | any(values; . == $value);
@@ -72,6 +73,79 @@ def portable($localVolumes):
     elif .kind == "Pod" then del(.spec | .nodeName, .ephemeralContainers)
     else . end;
 
+def isOfTraefik($kind): .kind == $kind and (group | among("traefik.io", "traefik.containo.us"));
+def traefikName($namespace):
+  if .name | contains("@") then .name else "\(.namespace // $namespace)-\(.name)@kubernetescrd" end;
+
+# Only what is known not to protect is left out: a middleware or TLS option that is not in the export counts.
+def harmlessGuards:
+  if isOfTraefik("Middleware") and (.spec // {} | keys - ["redirectScheme", "redirectRegex", "compress"] == [])
+  then {setting: "middlewares", name: (.metadata | traefikName(""))}
+  elif isOfTraefik("TLSOption") and .spec.clientAuth == null
+  then {setting: "tls.options", name: (.metadata | traefikName(""))}
+  else empty end;
+
+# Whether each alternative of a rule requires a host. In its input, H stands for a Host matcher.
+def requiresHost:
+  "[(](?<inner>[^()]*)[)]" as $parentheses
+  | if test($parentheses) then sub($parentheses; if .inner | requiresHost then "H" else "-" end) | requiresHost
+    else split("||") | length > 0 and all(test("(^|&)H(&|$)")) end;
+
+# The hosts that a rule of an IngressRoute can match, with "*" for any.
+def matchedHosts:
+  if gsub("`[^`]*`|\"[^\"]*\"|[\\s,]"; "") | gsub("\\bHost[(][)]"; "H") | requiresHost
+  then [scan("\\bHost\\s*[(]([^)]*)")[] | scan("[^`\",\\s]+") | ascii_downcase | rtrimstr(".")]
+  else ["*"] end;
+
+# The entry points `traefik` and `metrics` have ports of their own, for the dashboard and for Prometheus.
+def routeGuards:
+  select(isOfTraefik("IngressRoute") and (.spec.entryPoints // [] | . == [] or . - ["traefik", "metrics"] != []))
+  | .metadata.namespace as $namespace
+  | .spec.tls.options as $options
+  | .spec.routes[]?
+  | {hosts: (.match // "" | matchedHosts)} + (
+      ((., .services[]?).middlewares[]? | {setting: "middlewares", name: traefikName($namespace)}),
+      ($options | select(.name) | {setting: "tls.options", name: traefikName($namespace)}));
+
+def guardsInArguments:
+  match("entrypoints[._][\\w-]+[._]http[._](middlewares|tls[._]options)[^=\\s]*[=\\s][\"']?([^\\s\"']+)"; "gi")
+  | .captures | map(.string) as [$setting, $names]
+  | {setting: ($setting | ascii_downcase | sub("_"; ".")), name: ($names | split(",")[])}
+  # The TLSOption of this name is looked at in any case.
+  | select(.name != "default");
+
+# jq cannot parse YAML, so this looks for names such as shop-password@kubernetescrd below the chart's `ports`.
+def guardsInPorts:
+  match("(?:^|\n)( *)ports:.*(?:\n(?:\\1 .*|\\s*$))*"; "g").string
+  | scan("(middlewares|options):(\\s*\\[[^\\]]*|.*(?:\n\\s*- .*)*)") as [$setting, $names]
+  | {setting: ($setting | sub("options"; "tls.options")), name: ($names | scan("[\\w.-]+@\\w+"))};
+
+def entryPointGuards:
+  if isOfTraefik("TLSOption") and .metadata.name == "default"
+  then {setting: "tls.options", name: (.metadata | traefikName(""))}
+  elif group == "helm.cattle.io" and .metadata.name == "traefik"
+  then .spec.valuesContent // "" | split("\n") | map(sub("(^|\\s)#.*|\r"; "") | select(test("\\S"))) | join("\n")
+    | guardsInArguments, guardsInPorts
+  elif group == "apps" and (.kind | among("Deployment", "DaemonSet", "StatefulSet"))
+  then .spec.template.spec.containers[] | select(.image // "" | contains("traefik"))
+    | [.command[]?, .args[]?, (.env[]? | "\(.name)=\(.value // "unknown")")] | join("\n") | guardsInArguments
+  else empty end
+  | .hosts = ["*"];
+
+def covers($host): . == $host or (startswith("*") and (.[1:] as $suffix | $host | endswith($suffix)));
+def servedHosts:
+  if .kind == "Ingress" then (.spec.rules[]? | .host // "*"), (.spec.defaultBackend // empty | "*")
+  elif .kind | among("HTTPRoute", "GRPCRoute") then .spec.hostnames[0] // "*", .spec.hostnames[1:][]?
+  else empty end;
+
+# Without Traefik, such a route would serve the protected paths to everyone. Shoal closes it for these annotations.
+def withGuards($guards):
+  [servedHosts] as $served
+  | reduce ($guards[] | select(any(.hosts[] as $a | $served[] as $b | ($a | covers($b)) or ($b | covers($a)); .)))
+      as $guard (.;
+    .metadata.annotations["traefik.ingress.kubernetes.io/router.\($guard.setting)"]
+      |= (. // "" | split(",") - [$guard.name] + [$guard.name] | join(",")));
+
 # Webhooks come last, because they refuse requests until their own Pods run.
 def callsPods: .kind | test("^APIService$|WebhookConfiguration$");
 def file:
@@ -84,10 +158,12 @@ def file:
 | map(select(isLocalPath)) as $localVolumes
 | map(select(.metadata.labels["kubernetes.io/bootstrapping"]).subjects[]? | "\(.namespace)/\(.name)") as $accounts
 | map(select(isSkipped($accounts) | not)) as $own
+| map(harmlessGuards) as $harmless
+| map(routeGuards, entryPointGuards | select({setting, name} | among($harmless[]) | not)) as $guards
 | if $file == "volumes.txt" then
     $localVolumes[] | select(.status.phase == "Bound").spec
     | select("\(.claimRef.namespace)/\(.claimRef.name)" | among($own[] | select(isClaim) | key))
-    | "\(.claimRef.namespace) \(.claimRef.name) \(.local.path // .hostPath.path)"
+    | "\(.claimRef.namespace) \(.claimRef.name) \(.persistentVolumeReclaimPolicy) \(.local.path // .hostPath.path)"
   elif $file == "skipped.txt" then
     .[] | select(isSkipped($accounts) and (isNeededBy($own) | not) and .kind != "Event") | "\(.kind) \(key)"
   else
@@ -95,4 +171,5 @@ def file:
     | map(select(file == $file))
     | (.[] | select(callsPods | not)), (.[] | select(callsPods))
     | portable($localVolumes)
+    | withGuards($guards)
   end

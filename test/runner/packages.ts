@@ -48,6 +48,7 @@ export const declaredPackages: Readonly<Record<string, readonly string[]>> = {
     'e2fsprogs',
     'git',
     'iptables',
+    'jq',
     'openssh-client',
   ],
   shellcheck: ['shellcheck'],

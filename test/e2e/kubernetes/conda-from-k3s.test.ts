@@ -1,5 +1,5 @@
-// The guide "Move from k3s", typed as it stands: to another machine and back, then on the same machine and back. The
-// export comes from a real kube-apiserver with its controllers, and the data from a real PostgreSQL. Needs root.
+// The guide "Move from k3s", typed as it stands: twice to another machine and back, then on the same machine and back.
+// The export comes from a real kube-apiserver with its controllers, and the data from a real PostgreSQL. Needs root.
 import { deepEqual, equal, match, notEqual, ok, rejects } from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -73,7 +73,8 @@ describe('e2e / kubernetes / move from k3s', function () {
       'service/admin': /service\.middlewares/,
       'service/api': /192\.0\.2\.10.*shoal\.dev\/on-peers/,
       'helmchart.helm.cattle.io/wiki': /helm upgrade/,
-      'ingressroute.traefik.io/legacy': /HTTPRoute/,
+      'ingressroute.traefik.io/legacy': /do not protect Ingresses/,
+      'ingress.networking.k8s.io/legacy': /router\.middlewares.*503/,
       'middleware.traefik.io/password': /annotation/,
       'middleware.traefik.io/second-password': /annotation/,
     }
@@ -91,6 +92,7 @@ describe('e2e / kubernetes / move from k3s', function () {
     await type(trySite)
     await checkAndAddRows(onShoal)
     equal(await visit('admin.example.org', '/', `-o /dev/null -w '%{http_code}'`), '503')
+    equal(await visit('legacy.example.org', '/index.html', `-o /dev/null -w '%{http_code}'`), '503')
     await type(publish)
     equal(await visit('api', ':8080/', '--retry 20 --retry-all-errors'), 'shop')
   }
@@ -104,7 +106,8 @@ describe('e2e / kubernetes / move from k3s', function () {
     const onLaptop = lab.shell({})
     const clone = (await onLaptop.run('pwd').finally(() => onLaptop.end())).trim()
     await laptop.sh(`tar -c -C ~ .ssh | ssh ${k3s.address} tar -x`)
-    await k3s.sh(`set -e; cp ${docs}/examples/from-k3s.jq ~
+    // As an editor on Windows saves it.
+    await k3s.sh(`set -e; sed '1s/^/\\xef\\xbb\\xbf/; s/$/\\r/' ${docs}/examples/from-k3s.jq > ~/from-k3s.jq
       mount -t tmpfs tmpfs /mnt; mkdir /mnt/backups; echo 'a passphrase for this test' > /mnt/passphrase`)
     const environment = { PATH: `/usr/local/bin:/usr/sbin:/usr/bin:${clone}`, HOME: '/run/home/root' }
     shell = new Shell('the k3s server', 'nsenter', k3s.entering('exec bash'), environment)
@@ -133,7 +136,7 @@ describe('e2e / kubernetes / move from k3s', function () {
     ])
     deepEqual(await namesIn('objects.json'), [
       ...['ConfigMap coredns-custom', 'ConfigMap web', 'ConfigMap wiki'],
-      ...['HelmChart wiki', 'Ingress admin', 'Ingress web', 'IngressRoute legacy'],
+      ...['HelmChart wiki', 'Ingress admin', 'Ingress legacy', 'Ingress web', 'IngressRoute legacy'],
       ...['Middleware password', 'Middleware second-password', 'PersistentVolume photos'],
       ...['data-db-0', 'photos', 'wiki'].map((name) => `PersistentVolumeClaim ${name}`),
       ...['Secret ci', 'Secret db', 'Secret sh.helm.release.v1.wiki.v1'],
@@ -154,6 +157,19 @@ describe('e2e / kubernetes / move from k3s', function () {
 
   it('brings every row, and switches the traffic', copyAndSwitch)
 
+  it('keeps the reclaim policies', async () => {
+    const volumes = await run('kubectl get pv')
+    match(volumes, /Retain +Bound +default\/wiki/)
+    match(volumes, /Delete +Bound +shop\/data-db-0/)
+  })
+
+  it('keeps newer data when the copy is repeated', async () => {
+    await run('mkdir page; touch page/newer; tar -c -C page . | shoal volume restore default/wiki - --yes')
+    await type(copy)
+    match(await run('shoal volume backup default/wiki - | tar -tz'), /newer/)
+    await checkAndAddRows(onShoal)
+  })
+
   it('keeps cluster IPs and shared storage, issues new tokens, and lets Helm continue', async () => {
     equal(await run('kubectl -n shop get service web -o jsonpath={.spec.clusterIP}'), '10.43.7.7')
     match(await run('kubectl get pv photos'), /Retain +Bound +default\/photos/)
@@ -171,6 +187,15 @@ describe('e2e / kubernetes / move from k3s', function () {
   it('goes back to k3s, with the rows that were written meanwhile', async () => {
     await type(copyBack)
     await type(startAgain)
+    await checkAndAddRows(onK3s)
+  })
+
+  it('refuses to replace the data of k3s a second time', () => rejects(type(copyBack), /cannot access 'copied.txt'/))
+
+  it('moves again with the rows that k3s has added, and goes back again', async () => {
+    for (const block of [stopK3s, copy, trySite]) await type(block)
+    await checkAndAddRows(onShoal)
+    for (const block of [copyBack, startAgain]) await type(block)
     await checkAndAddRows(onK3s)
   })
 

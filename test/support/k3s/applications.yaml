@@ -114,7 +114,21 @@ spec: { basicAuth: { secret: admins } }
 apiVersion: traefik.io/v1alpha1
 kind: IngressRoute
 metadata: { name: legacy, namespace: shop }
-spec: { routes: [{ kind: Rule, match: 'Host(`legacy.example.org`)', services: [{ name: web, port: 80 }] }] }
+spec:
+  routes:
+    - kind: Rule
+      match: Host(`legacy.example.org`) && PathPrefix(`/index.html`)
+      middlewares: [{ name: password }]
+      services: [{ name: web, port: 80 }]
+---
+# It would also serve the path that the IngressRoute protects.
+apiVersion: networking.k8s.io/v1
+kind: Ingress
+metadata: { name: legacy, namespace: shop }
+spec:
+  rules:
+    - host: legacy.example.org
+      http: { paths: [{ path: /, pathType: Prefix, backend: { service: { name: web, port: { number: 80 } } } }] }
 ---
 apiVersion: helm.cattle.io/v1
 kind: HelmChart

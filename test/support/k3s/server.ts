@@ -90,7 +90,7 @@ async function provision(kubectl: Kubectl, namespace: string, name: string): Pro
       capacity: { storage: '1Gi' },
       accessModes: ['ReadWriteOnce'],
       storageClassName: 'local-path',
-      persistentVolumeReclaimPolicy: 'Delete',
+      persistentVolumeReclaimPolicy: name === 'wiki' ? 'Retain' : 'Delete',
       local: { path },
       claimRef: { apiVersion: 'v1', kind: 'PersistentVolumeClaim', namespace, name, uid },
       nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions }] } },
