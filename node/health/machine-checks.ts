@@ -1,6 +1,6 @@
-// The checks of a machine that runs Pods, by calls that it makes anyway. The kubelet lists Pods every second while it
-// has any, and asks for the runtime's status every ten seconds; the proxy lists the chains of nftables as often.
-// A pull or a stop may take any time, and is not watched.
+// The checks of a machine that runs Pods, by calls that it makes anyway. The kubelet lists containers every second
+// while it has Pods, and asks for the runtime's status every ten seconds; the proxy lists the chains of nftables as
+// often. A pull or a stop may take any time, and is not watched.
 import { WorkWatch } from '../base/progress/work-watch.ts'
 import type { Runtime } from '../kubelet/runtime/types.ts'
 import { nftWork } from '../network/nft.ts'

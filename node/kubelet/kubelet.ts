@@ -33,7 +33,6 @@ import { Leftovers } from './leftovers.ts'
 import { logCheckMs } from './limits.ts'
 import { LogKeeper } from './logs/keeper.ts'
 import { LogLinks } from './logs/links.ts'
-import type { RuntimeContainer } from './runtime/types.ts'
 import { rotateLogs } from './logs/rotation.ts'
 import { type Machine, readMachine, readUse } from './machine.ts'
 import { NodeAgent } from './node/agent.ts'
@@ -59,6 +58,7 @@ import type { Kubelet, KubeletDeps, KubeletOptions, ServerCertificates } from '.
 import { StatsCollector } from './stats/collector.ts'
 import { containerMetricsText } from './stats/container-metrics.ts'
 import { type ContainerReaderDeps, readContainers, readMachinePressures } from './stats/container-reader.ts'
+import { groupCounts } from './stats/group-counts.ts'
 import { recordFigures } from './stats/figures.ts'
 import { liftFence } from './unique/fence.ts'
 import { EndedTies } from './unique/ended-ties.ts'
@@ -180,7 +180,10 @@ class NodeKubelet implements Kubelet {
     this.#reclaimer = new Reclaimer({ ...deps, transport: deps.volumeTransport, recorder: this.#recorder, ready: this.#volumes.ready(), instants: this.instants }, options)
     this.#pods = new Informer({ ...deps, client: this.#client }, pods, { narrow: { fieldSelector: `spec.nodeName=${options.nodeName}` }, fromLocalCopy: true })
     this.#node = new Informer({ ...deps, client: this.#client }, nodes, { narrow: { fieldSelector: `metadata.name=${options.nodeName}` }, fromLocalCopy: true })
-    this.#relist = new Relist({ ...deps, isBusy: () => this.#workers.values().some(({ busy }) => busy), hasPods: () => this.#workers.size > 0 || this.#isFenced(), onChange: (changed, all) => this.#runtimeChanged(changed, all) })
+    this.#relist = new Relist({
+      ...deps, isBusy: () => this.#workers.values().some(({ busy }) => busy), hasPods: () => this.#workers.size > 0,
+      isAwaited: () => this.#isFenced(), onChange: (changed, all) => this.#runtimeChanged(changed, all),
+    })
     this.#guard = new UniqueGuard({
       ...deps, client: this.#client, warden: new WardenFiles(options.wardenDirectory), freezer: this.instants.freezer,
       endedTies: new EndedTies(options.dataDirectory), node, pods: () => this.#pods.cache.list(),
@@ -206,10 +209,8 @@ class NodeKubelet implements Kubelet {
     }, options)
     this.#weights = new CpuWeights({ ...deps, pods: () => this.#pods.cache.list().map(allocatedPod), isMade: (uid) => this.#relist.has(uid), set: (group, shares) => timed(deps, 'update', this.#cgroups.weigh(group, shares)) })
     this.#logLinks = new LogLinks({ ...deps, containers: () => this.#relist.containers }, options)
-    // Nobody else starts containers here.
-    const listContainers = (): Promise<readonly RuntimeContainer[]> => (this.#relist.isEmpty && this.#workers.size === 0 ? Promise.resolve([]) : deps.runtime.listContainers())
-    const { clock, logger, runtime } = deps
-    this.#stats = new StatsCollector({ clock, logger, signals: () => this.#pressure.readings, runtime: { listContainers, listContainerStats: () => runtime.listContainerStats(), containerPid: (id) => runtime.containerPid(id) } }, options)
+    const measured = { containers: () => this.#relist.current(), groupCounts: groupCounts(this.#readerDeps()) }
+    this.#stats = new StatsCollector({ ...deps, ...measured, signals: () => this.#pressure.readings }, options)
     this.#server = new KubeletServer({
       ...deps, logs: this.#logs, access: new ReviewedAccess({ ...deps, client: this.#client }, options.nodeName),
       pods: () => this.#pods.cache.list(), logFolder: (pod) => required(this.#starter, 'the starter').logFolder(pod), loadImage: (archive) => this.loadImage(archive), archiveOf: (image, pulled) => this.#images.archiveOf(image, pulled), images: this.#images, volumes: this.#volumes.contents,
@@ -314,9 +315,7 @@ class NodeKubelet implements Kubelet {
     this.#server.renew(certificates)
   }
 
-  port(): number {
-    return this.#server.port()
-  }
+  readonly port = (): number => this.#server.port()
 
   #makeStarter(machine: Machine): Starter {
     const options = this.#options

@@ -46,8 +46,12 @@ export const volumeRoomMs = 60_000
 /** Who asks for it waits so long for a new measure, and then takes the last one. */
 export const volumeRoomPatienceMs = 1_000
 
-/** How often the runtime is listed when nothing changes. */
+/** How often the runtime is listed when nothing changes. One that sends events is only asked whether it answers, */
 export const relistBaseMs = 1_000
+/** and is listed this often, in case an event was lost. */
+export const relistWatchedMs = 10_000
+/** An event comes before lists show its change, and a subscription is not confirmed: listing goes on for this long. */
+export const relistSettleMs = 3_000
 /** How often where it has nothing and no Pod is wanted: only this kubelet would start one. */
 export const relistEmptyMs = 30_000
 /** How often while a Pod is starting or ending, */

@@ -4,6 +4,7 @@
 import { readFile, readdir } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { expecting } from './failures.ts'
+import { kernelTable } from './kernel/table.ts'
 
 /** What went to and from one disk. */
 export interface DiskTraffic {
@@ -138,6 +139,37 @@ const hierarchyFiles = [
 /** A group goes while it is read, and parts may be left out of a kernel. */
 const orNothing = expecting(['ENOENT', 'ENODEV', 'EOPNOTSUPP'], '')
 
+/** Each controller of version 1 has a tree of its own, which `file` then begins with. */
+const fileOf = (root: string, group: string, file: string): string => join(root, dirname(file), group, basename(file))
+
+/**
+ * The CPU time and the working set of a group; undefined if it is gone. It is for those who ask often, and reads in
+ * this thread: handing the files to another one costs more than reading them.
+ */
+export function readCgroupCounters(
+  group: string,
+  isUnified: boolean,
+  root = '/sys/fs/cgroup',
+): { readonly cpuNanos: number; readonly memoryBytes: number } | undefined {
+  const read = (file: string): string => {
+    try {
+      return kernelTable(fileOf(root, group, file)) ?? ''
+    } catch (error) {
+      return orNothing(error)
+    }
+  }
+  const [total, inactive] = isUnified
+    ? [read('memory.current'), /^inactive_file (\d+)/m.exec(read('memory.stat'))]
+    : [read('memory/memory.usage_in_bytes'), /^total_inactive_file (\d+)/m.exec(read('memory/memory.stat'))]
+  // Last, so that it tells of a group that went meanwhile.
+  const cpu = read(isUnified ? 'cpu.stat' : 'cpuacct/cpuacct.usage')
+  if (cpu === '') return undefined
+  return {
+    cpuNanos: isUnified ? valuesOf(cpu)('usage_usec') * 1000 : wholeOf(cpu),
+    memoryBytes: Math.max(0, wholeOf(total) - Number(inactive?.[1] ?? 0)),
+  }
+}
+
 /** A group with what it has used, and one of its processes. */
 export interface CgroupReading extends CgroupUse {
   readonly path: string
@@ -152,9 +184,7 @@ export async function readCgroupsBelow(
   isUnified: boolean,
   root = '/sys/fs/cgroup',
 ): Promise<ReadonlyMap<string, CgroupReading>> {
-  // Each controller of version 1 has a tree of its own.
-  const pathOf = (group: string, file: string): string =>
-    isUnified ? join(root, group, file) : join(root, dirname(file), group, basename(file))
+  const pathOf = (group: string, file: string): string => fileOf(root, group, file)
   const [files, processes] = isUnified ? [unifiedFiles, 'cgroup.procs'] : [hierarchyFiles, 'memory/cgroup.procs']
   const entries = await readdir(dirname(pathOf(parent, processes)), { withFileTypes: true }).catch(
     expecting(['ENOENT'], []),

@@ -66,6 +66,9 @@ const quickRetries = { untilAgeMs: 1_000, leastMs: 50 }
 /** The wait for a guessed port that the container's predecessor never opened. */
 const closedPortWaitMs = 2_000
 
+/** A guessed port that is still closed so long after the wait for it is tried only this often. */
+const closedPortRest = { afterMs: 600_000, everyMs: 60_000 }
+
 const healthy: Health = { started: true, ready: true, failure: undefined }
 
 /** Whether a failed readiness probe is to be expected: it would change no verdict, and is worth no event. */
@@ -185,6 +188,8 @@ export class Prober {
       this.#begin(id, running)
       return
     }
+    // From here on a lenient probe would pass without an attempt.
+    if (isLenient && after.passing && running.port === 'open' && ageMs >= running.readyAfterMs) return
     this.#schedule(id, running, kind, this.#pauseMs(running, kind, after.passing, (probe.periodSeconds ?? 10) * 1000))
   }
 
@@ -217,6 +222,8 @@ export class Prober {
   /** A container that has just started is asked more often until it is ready for the first time; that makes Pods ready sooner. */
   #pauseMs(running: Running, kind: ProbeKind, isPassing: boolean, periodMs: number): number {
     if (kind !== 'readiness') return periodMs
+    const overdueMs = this.#deps.clock.wallMs() - running.startedMs - running.readyAfterMs
+    if (isPassing && overdueMs >= closedPortRest.afterMs) return Math.max(periodMs, closedPortRest.everyMs)
     const eagerMs = isPassing ? undefined : running.eagerMs
     running.eagerMs = eagerMs === undefined || eagerMs >= periodMs ? undefined : eagerMs * 2
     return Math.min(periodMs, eagerMs ?? periodMs)

@@ -1,11 +1,12 @@
 // The Container Runtime Interface over gRPC: containerd or CRI-O behind a Unix socket. It translates calls and answers
 // and nothing else; which container should exist is decided elsewhere. Debian 12's containerd knows the CRI of about
-// Kubernetes 1.24 and has no event stream, so changes are found by listing.
+// Kubernetes 1.24.
 import { runtimeError } from '../errors.ts'
 import { criCallTimeoutMs } from '../limits.ts'
 import { readDefinitions, RpcClient } from '../rpc.ts'
 import type { Call, CallRecorder } from '../rpc.ts'
 import { bytesOfText } from './byte-text.ts'
+import { containerdEvents } from './containerd-events.ts'
 import { withImageMounts } from './image-mounts.ts'
 import { mountedImagesAnnotation } from './types.ts'
 import type { CgroupDriver, ContainerConfig, ContainerCount, Labels, ProcessUser, Runtime, RuntimeContainer, RuntimeContainerStatus, RuntimeHandler, RuntimeImage, Sandbox } from './types.ts'
@@ -115,7 +116,14 @@ export function criRuntime(endpoint: string, record: CallRecorder = () => undefi
   // No part of the runtime interface, and of its figures.
   const content = client.service(readDefinitions(new URL('./containerd.proto', import.meta.url)).lookupService('containerd.services.content.v1.Content'))
   const driver = client.oncePerConnection(() => cgroupDriver(runtime))
-  return { ...sandboxCalls(runtime), cgroupDriver: driver, ...containerCalls(runtime), ...statsCalls(runtime), ...streamCalls(runtime), ...imageCalls(images), arrivedBytes: () => arrivedBytes(content), close: () => client.close() }
+  return {
+    ...sandboxCalls(runtime), ...containerCalls(runtime), ...statsCalls(runtime), ...streamCalls(runtime),
+    ...imageCalls(images),
+    cgroupDriver: driver,
+    watch: containerdEvents(client),
+    arrivedBytes: () => arrivedBytes(content),
+    close: () => client.close(),
+  }
 }
 
 /** Of what containerd says of its configuration; other runtimes say none of it. */

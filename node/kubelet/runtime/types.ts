@@ -272,6 +272,11 @@ export interface Runtime {
   removeSandbox(id: string): Promise<void>
   /** All containers, or those of one Pod. */
   listContainers(podUid?: string): Promise<readonly RuntimeContainer[]>
+  /**
+   * Calls `onEvent` when a sandbox or container is created, started or removed, and with its id when it has exited.
+   * Lists show that a moment later. Resolves with the reason when the events end: at once, if the runtime has none.
+   */
+  watch?(onEvent: (exitedId: string | undefined) => void): Promise<string>
   containerStatus(id: string): Promise<RuntimeContainerStatus>
   createContainer(sandboxId: string, config: ContainerConfig, sandbox: SandboxConfig): Promise<string>
   startContainer(id: string): Promise<void>

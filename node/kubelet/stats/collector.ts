@@ -1,6 +1,6 @@
 // Measures at a fixed pace what the containers and the machine use, and keeps the newest figures and those of the last hour for whoever asks. With
-// control groups the runtime counts; without them (rootless) the processes are summed. It judges nothing and stores nothing:
-// after a restart the first rates are there one pace later.
+// control groups the kernel counts; without them (rootless) the processes are summed. It judges nothing and
+// stores nothing: after a restart the first rates are there one pace later.
 import { afterAbout, type Clock, type Timer } from '../../base/clock.ts'
 import type { Logger } from '../../base/logger.ts'
 import { isRuntimeNotFound } from '../errors.ts'
@@ -9,6 +9,7 @@ import { statsEveryMs } from '../limits.ts'
 import { containerNameLabel, podNameLabel, podNamespaceLabel, podUidLabel } from '../spec/configs.ts'
 import type { Runtime, RuntimeContainer } from '../runtime/types.ts'
 import type { KubeletOptions } from '../types.ts'
+import type { GroupCounts } from './group-counts.ts'
 import { UsagePast } from './past.ts'
 import type { PastUse } from './past.ts'
 import { readMachineUse, readProcesses } from './processes.ts'
@@ -17,7 +18,10 @@ import { usageBetween } from './usage.ts'
 import type { UsageSample } from './usage.ts'
 
 export interface StatsDeps {
-  readonly runtime: Pick<Runtime, 'listContainers' | 'listContainerStats' | 'containerPid'>
+  readonly runtime: Pick<Runtime, 'listContainerStats' | 'containerPid'>
+  readonly containers: () => Promise<readonly RuntimeContainer[]>
+  /** The runtime is asked only for what is missing here. */
+  readonly groupCounts?: GroupCounts
   readonly clock: Clock
   readonly logger: Logger
   /** What the machine has left. */
@@ -69,7 +73,7 @@ export class StatsCollector {
 
   /** Measures once. Rejects when the runtime does. */
   async measure(): Promise<void> {
-    const containers = (await this.#deps.runtime.listContainers()).filter((each) => each.state === 'running')
+    const containers = (await this.#deps.containers()).filter((each) => each.state === 'running')
     const counted = await this.#count(containers)
     const signals = this.#deps.signals?.() ?? []
     const now = new Map([...counted, [machineKey, this.#machineUse(signals)]])
@@ -113,8 +117,11 @@ export class StatsCollector {
 
   async #count(containers: readonly RuntimeContainer[]): Promise<ReadonlyMap<string, UsageSample>> {
     if (containers.length === 0) return new Map()
-    if (!this.#options.rootless) return new Map((await this.#deps.runtime.listContainerStats()).map((each) => [each.id, each]))
-    return readProcesses(await this.firstProcesses(containers), this.#deps.clock.wallMs())
+    if (this.#options.rootless) return readProcesses(await this.firstProcesses(containers), this.#deps.clock.wallMs())
+    const read = (await this.#deps.groupCounts?.(containers)) ?? new Map<string, UsageSample>()
+    if (read.size === containers.length) return read
+    const counts = await this.#deps.runtime.listContainerStats()
+    return new Map<string, UsageSample>([...counts.map((each) => [each.id, each] as const), ...read])
   }
 
   /** The process that each of these containers began with, by its id. */

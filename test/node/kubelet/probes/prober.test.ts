@@ -71,6 +71,24 @@ describe('kubelet / probes / prober', () => {
     for (answer of [true, false]) await run(10)
     equal(await isReadySoon('third'), false)
   })
+  it('tries a guessed port that is open no more after the wait, and one that stays closed once a minute', async () => {
+    const closedPorts = { has: () => false, set: () => Promise.resolve() }
+    const attempt = () => Promise.resolve({ ok: answer, message: '' })
+    const container = named('a', { readinessProbe: { tcpSocket: { port: 80 }, periodSeconds: 2 } })
+    const probesAfter = async (seconds: number): Promise<number> => {
+      for (let second = 0; second < seconds; second++) await pass(1_000)
+      return prober.counts().reduce((sum, { times }) => sum + times, 0)
+    }
+    const added: number[] = []
+    for (answer of [true, false]) {
+      prober = new Prober({ clock, closedPorts, attempt, onChange: () => undefined, onFailure: () => undefined })
+      prober.follow(new Map([['id', { container, startedMs: clock.wallMs(), readyAfterMs: 60_000 }]]))
+      const before = await probesAfter(700)
+      added.push((await probesAfter(180)) - before)
+      deepEqual(health(), [true, true, undefined])
+    }
+    deepEqual(added, [0, 3])
+  })
   it('is ready only when clients can reach the Pod, and does not ask that again', async () => {
     const waiting: (() => void)[] = []
     prober = new Prober({

@@ -12,6 +12,7 @@ import type { Runtime } from '../../../../node/kubelet/runtime/types.ts'
 import { containerConfig, runtimeContract, sandboxConfig } from '../../../contract/runtime.ts'
 import { startContainerd } from '../../../support/kubelet/containerd.ts'
 import type { TestContainerd } from '../../../support/kubelet/containerd.ts'
+import { eventually } from '../../../support/eventually.ts'
 import { FakeRuntime } from '../../../support/kubelet/fake-runtime.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 
@@ -37,6 +38,23 @@ describe('kubelet / runtime / cri on containerd', () => {
     runtime.close()
     await containerd.stop()
   })
+
+  it('tells of the start and the exit of a container, and not of a command in it', async () => {
+    const events: (string | undefined)[] = []
+    void runtime.watch?.((exitedId) => events.push(exitedId))
+    const config = sandboxConfig('uid-w', join(containerd.folder, 'logs/w'), `${containerd.cgroup}/uid-w`)
+    const sandbox = await runtime.runSandbox(config, '')
+    const command = ['sh', '-c', 'until [ -e /end ]; do sleep 0.1; done; exit 3']
+    const id = await runtime.createContainer(sandbox, containerConfig('uid-w', image, command), config)
+    await runtime.startContainer(id)
+    await runtime.execSync(id, ['true'], 30_000)
+    await runtime.execSync(id, ['sh', '-c', '(sleep 1; touch /end) >/dev/null 2>&1 &'], 30_000)
+    await eventually('the exit', async () => (await runtime.containerStatus(id)).state === 'exited', 30_000)
+    await runtime.removeSandbox(sandbox)
+    await eventually('the event of the sandbox', () => events.includes(sandbox), 30_000)
+    deepEqual(events.filter((each) => each === id), [id])
+    ok(events.includes(undefined))
+  })
 })
 
 describe('kubelet / runtime / cri on a newer runtime than Debian has', () => {
@@ -60,6 +78,7 @@ describe('kubelet / runtime / cri on a newer runtime than Debian has', () => {
       deepEqual((await runtime.status()).handlers, [
         { name: '', features: { recursiveReadOnlyMounts: true, userNamespaces: true } }, { name: 'kv', features: { recursiveReadOnlyMounts: false, userNamespaces: false } },
       ])
+      match(await runtime.watch?.(() => undefined) ?? '', /does not implement/)
       const mount = { containerPath: '/d', hostPath: '/h', readonly: true, propagation: 'PROPAGATION_PRIVATE', recursiveReadOnly: true } as const
       await runtime.createContainer('s', { ...containerConfig('uid', image, []), mounts: [mount] }, sandboxConfig('uid', '/none', '/none'))
       // Path and source, read-only (3), private (5), and all below read-only too (8).
