@@ -15,6 +15,8 @@ export const retryMs = 1_000
  */
 export const eagerSampleMs = 200
 export const idleSampleMs = 3_000
+/** The same while there is no other machine. Each question starts two processes. */
+export const aloneSampleMs = 30_000
 /** How often the machine's addresses are looked at. */
 export const placeCheckMs = 900
 /** A DNS name that is not resolved in this time is passed over. */

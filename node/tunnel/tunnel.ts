@@ -16,7 +16,7 @@ import type { Logger } from '../base/logger.ts'
 import { Dials } from './dials.ts'
 import { keptText, readKept, writeKept } from './kept.ts'
 import { Kernel } from './kernel.ts'
-import { eagerSampleMs, idleSampleMs, keepAfterMs, mtuMost, placeCheckMs, retryMs } from './limits.ts'
+import { aloneSampleMs, eagerSampleMs, idleSampleMs, keepAfterMs, mtuMost, placeCheckMs, retryMs } from './limits.ts'
 import { Messenger } from './messenger.ts'
 import type { Destination, OwnEnd } from './plan.ts'
 import { Roster } from './roster.ts'
@@ -263,7 +263,8 @@ export class Tunnel implements Startable {
     if (isCopy) this.#leaveToFirst()
     if (hasMoved) this.#dials.moved()
     this.#hasMoved ||= hasMoved
-    const isSampleDue = nowMs - this.#sampledMs >= (needsSample ? eagerSampleMs : idleSampleMs)
+    const restMs = this.#roster.members.keys().some((id) => id !== this.#own.id) ? idleSampleMs : aloneSampleMs
+    const isSampleDue = nowMs - this.#sampledMs >= (needsSample ? eagerSampleMs : restMs)
     if (isSampleDue) this.#sampledMs = nowMs
     this.#isSampleDue ||= isSampleDue
     if (hasMoved || isSampleDue) this.#working.changed()
