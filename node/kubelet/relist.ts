@@ -98,13 +98,18 @@ export class Relist {
     })
   }
 
+  #awaitsExit(): boolean {
+    return this.#exited.size > 0 && this.#lastMs < this.#settledMs
+  }
+
   #busyPauseMs(): number {
+    // Workers see what they do themselves, and events tell the rest.
+    if (this.#isWatching && !this.#awaitsExit()) return relistBaseMs
     return Math.min(relistBaseMs, Math.max(relistBusyMs, this.#tookMs * relistRest))
   }
 
   #pauseMs(): number {
-    const awaitsExit = this.#exited.size > 0 && this.#lastMs < this.#settledMs
-    if (awaitsExit || this.#deps.isBusy()) return this.#busyPauseMs()
+    if (this.#awaitsExit() || this.#deps.isBusy()) return this.#busyPauseMs()
     return this.isEmpty && !this.#deps.hasPods() && !this.#deps.isAwaited() ? relistEmptyMs : relistBaseMs
   }
 

@@ -4,6 +4,7 @@ import { execFileSync } from 'node:child_process'
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { request } from 'node:https'
 import { join } from 'node:path'
+import { mock } from 'node:test'
 import { silentLogger } from '../../node/base/logger.ts'
 import { noMetrics } from '../../node/base/metrics.ts'
 import { copyWithData } from '../../node/copies/api.ts'
@@ -88,6 +89,23 @@ describe('integration / kubelet on containerd', function () {
   it('makes a Pod with its image present ready', async () => {
     await create('quick', { containers: [{ name: 'main', image: 'busybox', command: sleeper }] })
     await until('ready', 'quick', isReady)
+  })
+
+  it('measures an idle container, stops listing it, and notices its crash', async () => {
+    await create('idle', { restartPolicy: 'Never', containers: [{ name: 'main', image: 'busybox', command: sleeper }] })
+    await until('ready', 'idle', isReady)
+    using stubs = new DisposableStack()
+    stubs.defer(() => mock.restoreAll())
+    const [lists, stats] = [mock.method(runtime, 'listContainers'), mock.method(runtime, 'listContainerStats')]
+    const figures = /^container_memory_working_set_bytes\{[^}]*pod="idle"[^}]*\} [1-9]/m
+    await eventually('its figures', async () => figures.test((await ask('/metrics/resource')).text), 30_000)
+    equal(stats.mock.callCount(), 0)
+    await eventually('an empty list', () => lists.mock.calls.some((call) => call.arguments[0] === 'none'), 30_000)
+    const [container] = await runtime.listContainers((await pod('idle'))?.metadata.uid)
+    containerd.exec('sh', '-c', `kill -KILL ${await runtime.containerPid(container?.id ?? '')}`)
+    await until('the crash', 'idle', (found) => found.status?.phase === 'Failed')
+    await api.send({ method: 'DELETE', path: '/api/v1/namespaces/default/pods/idle', body: {} })
+    await eventually('it is gone', async () => await pod('idle') === undefined)
   })
 
   it('loads an image for a Pod that waits for it', async () => {

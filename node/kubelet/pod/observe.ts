@@ -11,10 +11,15 @@ export interface Observed {
   readonly containers: readonly RuntimeContainerStatus[]
 }
 
+/** Then the runtime is asked anyway: a state may have come and gone between two listings, and be in the answer. */
+const maxReuses = 9
+
 export class Observer {
   readonly #runtime: Runtime
   readonly #podUid: string
   readonly #known = new Map<string, RuntimeContainerStatus>()
+  #last: Observed | undefined
+  #reuses = 0
   /** Of the newest sandbox. */
   #network: { readonly id: string; readonly addresses: readonly string[] } | undefined
 
@@ -23,7 +28,15 @@ export class Observer {
     this.#podUid = podUid
   }
 
-  async observe(): Promise<Observed> {
+  /** If the caller knows that nothing has changed, the last answer is given again. */
+  async observe(isUnchanged = false): Promise<Observed> {
+    if (isUnchanged && this.#last !== undefined && this.#reuses++ < maxReuses) return this.#last
+    this.#reuses = 0
+    this.#last = await this.#ask()
+    return this.#last
+  }
+
+  async #ask(): Promise<Observed> {
     const [sandboxes, listed] = await Promise.all([this.#runtime.listSandboxes(this.#podUid), this.#runtime.listContainers(this.#podUid)])
     const newestFirst = [...sandboxes].sort((a, b) => b.attempt - a.attempt || b.createdMs - a.createdMs)
     const containers: RuntimeContainerStatus[] = []

@@ -70,6 +70,8 @@ export class PodWorker implements StoppablePod {
   #dirty = true
   #busy = true
   #stopped = false
+  /** Only the periodic resync calls for this pass. A change in the runtime would have, by `listed`. */
+  #isResync = false
   #timer: Timer | undefined
   #running: Promise<void> | undefined
   #failures = 0
@@ -223,6 +225,7 @@ export class PodWorker implements StoppablePod {
   /** Look again soon. */
   wake(): void {
     this.#dirty = true
+    this.#isResync = false
     this.#timer?.cancel()
     if (!this.#stopped) this.#running ??= this.#loop()
   }
@@ -265,7 +268,11 @@ export class PodWorker implements StoppablePod {
 
   #wakeIn(delayMs: number): void {
     this.#timer?.cancel()
-    if (!this.#dirty && !this.#stopped) this.#timer = this.#deps.clock.after(Math.max(0, delayMs), () => this.wake())
+    if (this.#dirty || this.#stopped) return
+    this.#timer = this.#deps.clock.after(Math.max(0, delayMs), () => {
+      this.wake()
+      this.#isResync = delayMs === resyncMs && !this.#busy && this.#failures === 0
+    })
   }
 
   async #pass(): Promise<void> {
@@ -315,7 +322,8 @@ export class PodWorker implements StoppablePod {
   async #look(): Promise<PodView> {
     const recalled = await this.#shutdownNote.recall(this.#pod)
     if (recalled !== undefined) this.#shutdown = recalled
-    const found = await this.#observer.observe()
+    const found = await this.#observer.observe(this.#isResync)
+    this.#isResync = false
     const observed = { ...found, containers: [...found.containers, ...this.#remains.removedContainers()].map((each) => passedOver(this.#pod, each)) }
     for (const each of observed.containers) {
       if (each.state !== 'exited' || this.#messages.has(each.id)) continue

@@ -154,6 +154,11 @@ describe('kubelet / relist', () => {
         ok(hasNoticed())
       })
     }
+    it('lists only every second while Pods start', async () => {
+      isBusy = true
+      for (let step = 0; step < 50; step++) await pass(100)
+      equal(seen.length, 5)
+    })
     it('notices a new container within a second', async () => {
       runtime.containers.set('b', makeContainer({ id: 'b' }))
       send(undefined)

@@ -2,6 +2,7 @@
 import { deepEqual, equal, ok } from 'node:assert/strict'
 import { existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { mock } from 'node:test'
 import { createClient } from '../../../../node/client/client.ts'
 import { pods } from '../../../../node/client/resource-types.ts'
 import type { PodSpec, PodStatus, Probe } from '../../../../node/objects/generated/core-v1.ts'
@@ -48,6 +49,18 @@ describe('kubelet / pod / worker', () => {
     await bench.until('two more listings', 'web', () => listings > before + 1, 200)
     // Before the sandbox, before the container, and after it.
     equal(looks, 3)
+  })
+
+  it('asks the runtime at few of its resyncs, and still notices a crash', async () => {
+    await bench.create('web', { restartPolicy: 'Never' })
+    await bench.ready('web')
+    const list = mock.method(bench.runtime, 'listSandboxes')
+    const looks = (): number => list.mock.calls.filter((call) => call.arguments[0] !== undefined).length
+    const beganMs = bench.clock.bootMs()
+    await bench.until('a look', 'web', () => looks() > 0, 10_000)
+    ok(bench.clock.bootMs() - beganMs >= 270_000)
+    bench.runtime.endContainer('main', 1)
+    await bench.until('it has failed', 'web', (pod) => pod?.status?.phase === 'Failed')
   })
 
   it('stays ready while a container gets another image, unless that takes long', async () => {
