@@ -6,7 +6,11 @@ import { badArgument, needsClone } from '../errors.ts'
 import { defineVerb } from '../verb.ts'
 
 /** What there is to measure; each is a file in test/bench. */
-const benches = ['api', 'backup', 'catchup', 'deploy', 'failover', 'heal', 'idle', 'ingress', 'kubernetes', 'memory', 'mirrors', 'notify', 'pods', 'power-cuts', 'pressure', 'proxy', 'reads', 'scale', 'sim', 'size', 'soak', 'start', 'tunnel', 'uptime', 'volumes', 'writes', 'year'] as const
+const benches = [
+  'api', 'backup', 'catchup', 'containers', 'deploy', 'failover', 'heal', 'idle', 'ingress', 'kubernetes', 'memory',
+  'mirrors', 'notify', 'pods', 'power-cuts', 'pressure', 'proxy', 'reads', 'scale', 'sim', 'size', 'soak', 'start',
+  'tunnel', 'uptime', 'volumes', 'writes', 'year',
+] as const
 
 export const benchVerb = defineVerb({
   usage: 'bench <name>',
