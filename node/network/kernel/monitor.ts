@@ -19,6 +19,8 @@ const groups = {
 const kinds = { link: 16, address: 20, route: 24, settings: 80 } as const
 const typesOfAKind = 4
 
+/** The attribute IFLA_EVENT with IFLA_EVENT_FEATURES. A bridge announces its offloads whenever a port comes or goes. */
+const featuresEvent = Buffer.from('08002c0002000000', 'hex')
 const addressScopeOffset = headerBytes + 3
 const linkScope = 253
 const routeTableOffset = headerBytes + 4
@@ -34,7 +36,7 @@ const oneSettingBytes = headerBytes + 20
 function isRelevant(type: number, message: Buffer): boolean {
   switch (type - (type % typesOfAKind)) {
     case kinds.link:
-      return !message.includes('veth')
+      return !message.includes('veth') && !message.includes(featuresEvent)
     case kinds.address:
       return message[addressScopeOffset] !== linkScope || message.includes('shoal')
     case kinds.route:
