@@ -1,18 +1,20 @@
 // How long a burst of Pods takes: from the creation of a Deployment until all its Pods are Ready, with the image
 // present. Most of that is processor time of programs that are not Shoal's, so it also tells who used how much, and its
 // bound is a ratio to what the same Pods cost without Kubernetes. That baseline has no containerd and no shims, which
-// together take about as much as it does.
+// together take about as much as it does; what the container runtime needs for them is shown too.
 import type { Client } from '../../node/client/client.ts'
 import { ifNotFound } from '../../node/client/errors.ts'
 import { deployments, pods } from '../../node/client/resource-types.ts'
 import { run } from '../support/clusters/cluster.ts'
 import { BenchCluster, describeLoad, secondsUntil } from './cluster.ts'
-import { answer, benchOptions } from './figures.ts'
+import { answer, benchOptions, shown, withGoal } from './figures.ts'
 import { makeBarePods } from './parts/bare-pods.ts'
 import { hasContainers, ticksByPart } from './parts/processor-time.ts'
-import { compared, inTurns } from './turns.ts'
+import { withRuntimePods } from './parts/runtime-pods.ts'
+import { compared, inTurns, medianRatio, type Turn } from './turns.ts'
 
 const bounds = { readyRatio: 6 } as const
+const goals = { readyRatio: 2.5 } as const
 const sizes = { full: { count: 120, rounds: 3 }, quick: { count: 12, rounds: 1 } } as const
 const timeoutSeconds = 120
 const pollMs = 100
@@ -104,15 +106,27 @@ async function bareBurst(cluster: BenchCluster, count: number, say: Say): Promis
   return seconds
 }
 
+async function runtimeBurst(cluster: BenchCluster, count: number, say: Say): Promise<number> {
+  const startMs = performance.now()
+  const seconds = await withRuntimePods(cluster, count, () => (performance.now() - startMs) / 1000)
+  say(`containerd without a kubelet: ${seconds.toFixed(2)} s`)
+  return seconds
+}
+
 async function main(): Promise<number> {
   const options = benchOptions(process.argv.slice(2))
   const say: Say = (line) => void (options.json ? process.stderr : process.stdout).write(`${line}\n`)
   const { count, rounds } = options.quick ? sizes.quick : sizes.full
   const cluster = await BenchCluster.open(options.home)
   try {
+    const runtimeTurns: Turn<number>[] = []
     const turns = await inTurns(rounds, {
       ours: () => burst(cluster, count, say),
-      baseline: () => bareBurst(cluster, count, say),
+      baseline: async () => {
+        const baseline = await bareBurst(cluster, count, say)
+        runtimeTurns.push({ baseline, ours: await runtimeBurst(cluster, count, say) })
+        return baseline
+      },
     })
     say(describeLoad())
     const figures = compared(
@@ -123,8 +137,9 @@ async function main(): Promise<number> {
         limit: { atMost: bounds.readyRatio },
       },
       turns,
-    )
-    return answer(figures, options, (line) => process.stdout.write(`${line}\n`))
+    ).map((figure) => (figure.kind === 'ratio' ? withGoal(figure, { atMost: goals.readyRatio }) : figure))
+    const floor = shown('containerd without a kubelet: ratio to runc and CNI', medianRatio(runtimeTurns), 'x')
+    return answer([...figures, floor], options, (line) => process.stdout.write(`${line}\n`))
   } finally {
     await cluster.close()
   }
