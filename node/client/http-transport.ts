@@ -1,17 +1,19 @@
 // The transport over HTTPS: for the command, for tests, and for whatever runs beside the daemon. Several addresses of one
 // cluster are tried in turn. It does not retry what a server answered, unless reads are hedged.
+import type { IncomingHttpHeaders, IncomingMessage } from 'node:http'
+import { stringify } from 'node:querystring'
 import { setTimeout } from 'node:timers/promises'
-import type { SecureContext } from 'node:tls'
-import type { Agent, Dispatcher } from 'undici'
+import { createSecureContext, type SecureContext } from 'node:tls'
 import { messageOf } from '../base/errors.ts'
 import { badCredentials, unreachableServers } from './errors.ts'
 import { hedge } from './hedging.ts'
-import { eventsOf, refusalOf, valueOf } from './http-answers.ts'
-import { httpConnectMs, httpHeadersTimeoutMs, httpKeptMs, httpOnlyConnectMs } from './limits.ts'
+import { eventsOf, refusalOf, textOf, valueOf } from './http-answers.ts'
+import { HttpConnections, type HttpRequest, neverConnected } from './http-connections.ts'
+import { httpConnectMs, httpOnlyConnectMs } from './limits.ts'
 import type { ApiRequest, ApiWatchEvent, Transport } from './types.ts'
 
 /** The headers of an answer, by their names in lower case. */
-export type AnswerHeaders = Dispatcher.ResponseData['headers']
+export type AnswerHeaders = IncomingHttpHeaders
 
 export interface HttpTransportOptions {
   /** Base addresses such as `https://10.0.0.1:6443`; any of them serves. */
@@ -50,30 +52,25 @@ export function httpTransport(options: HttpTransportOptions): HttpTransport {
 /** One for all connections, which would each read the keys anew. Throws SHOAL_BAD_CREDENTIALS. */
 function secureContextOf({ ca, certificate, key }: HttpTransportOptions): SecureContext {
   try {
-    return process.getBuiltinModule('node:tls').createSecureContext({ ca, cert: certificate, key })
+    return createSecureContext({ ca, cert: certificate, key })
   } catch (error) {
     throw badCredentials.make({ reason: messageOf(error) }, error)
   }
 }
 
-/** Loads undici only now: every command and the daemon load this file, and few of them speak HTTP. */
-async function createAgent(options: HttpTransportOptions, secureContext: SecureContext, isSticky: boolean): Promise<Agent> {
-  const { default: undici } = await import('undici')
-  const timeout = options.connectMs ?? (options.servers.length > 1 ? httpConnectMs : httpOnlyConnectMs)
-  return new undici.Agent({
-    connect: { secureContext, servername: options.serverName, timeout },
-    headersTimeout: httpHeadersTimeoutMs, bodyTimeout: 0, keepAliveMaxTimeout: httpKeptMs, allowH2: false,
-    ...(isSticky ? { connections: 1 } : {}),
-  })
+function connectionsOf(options: HttpTransportOptions): HttpConnections {
+  const connectMs = options.connectMs ?? (options.servers.length > 1 ? httpConnectMs : httpOnlyConnectMs)
+  return new HttpConnections({ secureContext: secureContextOf(options), servername: options.serverName, connectMs })
 }
 
 /** Sends a request to one server, until `lost` is aborted. */
-type Send = (server: string, lost: AbortSignal) => Promise<Dispatcher.ResponseData>
+type Send = (server: string, lost: AbortSignal) => Promise<IncomingMessage>
 
 class OverHttp implements HttpTransport {
   readonly #options: HttpTransportOptions
-  /** By whether their requests are sticky. */
-  readonly #agents = new Map<boolean, Promise<Agent>>()
+  #connections: HttpConnections | undefined
+  /** Set by `close`. */
+  #closed: Error | undefined
   #preferred = 0
 
   constructor(options: HttpTransportOptions) {
@@ -82,36 +79,39 @@ class OverHttp implements HttpTransport {
 
   async send(request: ApiRequest, signal?: AbortSignal): Promise<unknown> {
     const answer = await this.#request(request, signal)
-    return valueOf(answer.statusCode, await answer.body.text())
+    return valueOf(answer.statusCode ?? 500, await textOf(answer))
   }
 
   async *watch(request: ApiRequest, signal: AbortSignal): AsyncIterable<ApiWatchEvent> {
     const answer = await this.#request(request, signal)
-    if (answer.statusCode >= 400) throw refusalOf(answer.statusCode, await answer.body.text())
-    yield* eventsOf(answer.body)
+    const { statusCode = 500 } = answer
+    if (statusCode >= 400) throw refusalOf(statusCode, await textOf(answer))
+    yield* eventsOf(answer)
   }
 
-  async close(): Promise<void> {
-    for (const agent of await Promise.all(this.#agents.values())) await agent.destroy()
+  close(): Promise<void> {
+    this.#closed = new Error('the client is closed')
+    this.#connections?.close(this.#closed)
+    return Promise.resolve()
   }
 
-  async #request(request: ApiRequest, signal: AbortSignal | undefined): Promise<Dispatcher.ResponseData> {
+  async #request(request: ApiRequest, signal: AbortSignal | undefined): Promise<IncomingMessage> {
     const { servers } = this.#options
-    const agent = await this.#agentFor(request)
+    const connections = (this.#connections ??= connectionsOf(this.#options))
     const token = await this.#options.renewedToken?.() ?? this.#options.token
+    const asHttp = this.#asHttp(request, token)
+    const sendTo = (server: string, until: AbortSignal | undefined): Promise<IncomingMessage> =>
+      this.#closed === undefined ? connections.send(server, asHttp, until) : Promise.reject(this.#closed)
     const { hedgeAfterMs } = this.#options
     if (hedgeAfterMs !== undefined && servers.length > 1 && request.method === 'GET' && request.isSticky !== true) {
-      const send: Send = (server, lost) =>
-        agent.request(
-          this.#asHttp(request, server, token, signal === undefined ? lost : AbortSignal.any([signal, lost])),
-        )
+      const send: Send = (server, lost) => sendTo(server, signal === undefined ? lost : AbortSignal.any([signal, lost]))
       return this.#hedged(send, hedgeAfterMs, signal)
     }
     let failure: unknown
     for (let turn = 0; turn < servers.length; turn++) {
       const number = (this.#preferred + turn) % servers.length
       try {
-        const answer = await agent.request(this.#asHttp(request, servers[number] ?? '', token, signal))
+        const answer = await sendTo(servers[number] ?? '', signal)
         this.#preferred = number
         this.#options.onHeaders?.(answer.headers)
         return answer
@@ -125,15 +125,12 @@ class OverHttp implements HttpTransport {
     throw unreachableServers.make({ servers }, failure)
   }
 
-  async #hedged(send: Send, aloneMs: number, signal: AbortSignal | undefined): Promise<Dispatcher.ResponseData> {
+  async #hedged(send: Send, aloneMs: number, signal: AbortSignal | undefined): Promise<IncomingMessage> {
     const { servers } = this.#options
     const first = this.#preferred
     const attempts = servers.map((_, turn) => async (lost: AbortSignal) => {
       const number = (first + turn) % servers.length
-      const answer = await send(servers[number] ?? '', lost)
-      // Nobody reads the body of an attempt that is aborted, and the one that is read reports its own errors.
-      answer.body.on('error', () => undefined)
-      return { number, answer }
+      return { number, answer: await send(servers[number] ?? '', lost) }
     })
     try {
       const { number, answer } = await hedge({
@@ -148,28 +145,15 @@ class OverHttp implements HttpTransport {
     }
   }
 
-  #agentFor({ isSticky = false }: ApiRequest): Promise<Agent> {
-    const agent = this.#agents.get(isSticky) ?? createAgent(this.#options, secureContextOf(this.#options), isSticky)
-    this.#agents.set(isSticky, agent)
-    return agent
-  }
-
-  #asHttp(request: ApiRequest, server: string, token: string | undefined, signal: AbortSignal | undefined): Dispatcher.RequestOptions {
+  #asHttp(request: ApiRequest, token: string | undefined): HttpRequest {
     const headers: { [name: string]: string } = { accept: 'application/json', 'user-agent': this.#options.userAgent ?? 'shoal' }
     if (this.#options.session !== undefined) headers['kubectl-session'] = this.#options.session
     if (token !== undefined) headers['authorization'] = `Bearer ${token}`
     if (request.body !== undefined) headers['content-type'] = request.contentType ?? 'application/json'
-    return {
-      origin: server, path: request.path, method: request.method, headers,
-      ...(request.query === undefined ? {} : { query: { ...request.query } }),
-      ...(request.body === undefined ? {} : { body: request.body instanceof Uint8Array ? request.body : JSON.stringify(request.body) }),
-      ...(signal === undefined ? {} : { signal }),
-    }
+    const { method, body, isSticky = false } = request
+    const query = stringify(request.query)
+    const path = query === '' ? request.path : `${request.path}?${query}`
+    const bytes = body === undefined || body instanceof Uint8Array ? body : Buffer.from(JSON.stringify(body))
+    return { method, path, headers, body: bytes, isSticky }
   }
-}
-
-/** Whether the connection itself failed, so that no server saw the request. */
-function neverConnected(error: unknown): boolean {
-  if (!(error instanceof Error) || !('code' in error)) return false
-  return ['ECONNREFUSED', 'EHOSTUNREACH', 'ENETUNREACH', 'ENOTFOUND', 'UND_ERR_CONNECT_TIMEOUT'].includes(String(error.code))
 }

@@ -24,9 +24,11 @@ const pure: readonly RegExp[] = [
 /** Whether the file is pure code. */
 export const isPure = (path: string): boolean => pure.some((pattern) => pattern.test(path))
 
+const clientDrivers = /^node\/client\/(http-(transport|connections)|remote\/(answer-files|servers|session))\.ts/
+const simulatorDrivers = /^sim\/(main|campaign|worker|settle)\.ts/
+
 /** The files that connect the client and the simulator to the outside. They may use Node's modules and real time. */
-export const drivers =
-  /^(node\/client\/(http-transport|remote\/(answer-files|servers|session))|sim\/(main|campaign|worker|settle))\.ts/
+export const drivers = new RegExp(`${clientDrivers.source}|${simulatorDrivers.source}`)
 
 /** Imports between top-level folders that the layers would allow, and that are refused all the same. */
 export const boundaries: readonly { readonly rule: string; readonly from: RegExp; readonly to: RegExp }[] = [

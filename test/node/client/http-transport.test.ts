@@ -1,6 +1,7 @@
 // The transport over the network, against a plain server of this process: answers, refusals, watches that come in pieces,
 // and several addresses of which some are dead.
 import assert from 'node:assert/strict'
+import { once } from 'node:events'
 import { createServer, type RequestListener, type Server } from 'node:http'
 import { createServer as createSecureServer } from 'node:https'
 import { type AddressInfo, createServer as createTcpServer } from 'node:net'
@@ -92,6 +93,67 @@ describe('client / http transport', () => {
     } finally {
       await only.close()
       busy.close()
+    }
+  })
+
+  it('encodes the query, and sends the body of a DELETE', async () => {
+    answer = (request, response) => request.pipe(response)
+    const request = { method: 'DELETE', path: '/a', query: { labelSelector: 'a (b,ä)' }, body: { n: 'ä' } } as const
+    assert.deepEqual(await transport.send(request), { n: 'ä' })
+    assert.deepEqual(requests, ['DELETE /a?labelSelector=a%20(b%2C%C3%A4)'])
+  })
+
+  it('does not send a write again that a server may have seen, nor take half an answer', async () => {
+    answer = (request) => request.socket.destroy()
+    await assert.rejects(transport.send({ method: 'POST', path: '/a', body: {} }), { code: 'SHOAL_API_UNREACHABLE' })
+    assert.deepEqual(requests, ['POST /a'])
+    answer = (_, response) => response.write('{', () => response.destroy())
+    await assert.rejects(transport.send({ method: 'GET', path: '/a' }), { code: 'ECONNRESET' })
+  })
+
+  it('ends a request and a watch with the reason of their signal', async () => {
+    const reason = new Error('enough')
+    const [early, late] = [new AbortController(), new AbortController()]
+    answer = () => early.abort(reason)
+    await assert.rejects(transport.send({ method: 'GET', path: '/a' }, early.signal), reason)
+    answer = (_, response) => response.write('{"type":"ADDED","object":{}}\n')
+    const events = transport.watch({ method: 'GET', path: '/w' }, late.signal)[Symbol.asyncIterator]()
+    await events.next()
+    late.abort(reason)
+    await assert.rejects(events.next(), reason)
+  })
+
+  it('ends open and waiting requests when it is closed, and sends no more', async () => {
+    answer = (_, response) => response.end()
+    const send = (): Promise<unknown> => transport.send({ method: 'GET', path: '/a', isSticky: true })
+    await send()
+    answer = () => undefined
+    const ended = Promise.all([assert.rejects(send()), assert.rejects(send())])
+    await once(server, 'request')
+    await transport.close()
+    await ended
+    await assert.rejects(send(), { code: 'SHOAL_API_UNREACHABLE' })
+    assert.equal(requests.length, 2)
+  })
+
+  it('sends a write to the next address if a handshake hangs, and checks the name of the server', async () => {
+    const { ca, server: { certificate, key } } = await testCertificates()
+    const secure = createSecureServer({ cert: certificate, key }, (_, response) => response.end('{}'))
+    const silent = createTcpServer((socket) => socket.resume())
+    const servers: string[] = []
+    for (const one of [silent, secure]) {
+      await once(one.listen(0, '127.0.0.1'), 'listening')
+      servers.push(`https://127.0.0.1:${(one.address() as AddressInfo).port}`)
+    }
+    const both = httpTransport({ servers, ca })
+    const misnamed = httpTransport({ servers: servers.slice(1), ca, serverName: 'other.example.org' })
+    try {
+      assert.deepEqual(await both.send({ method: 'POST', path: '/a', body: {} }), {})
+      const isMisnamed = (error: Error): boolean => /altnames/.test(String(error.cause))
+      await assert.rejects(misnamed.send({ method: 'GET', path: '/a' }), isMisnamed)
+    } finally {
+      await Promise.all([both.close(), misnamed.close()])
+      for (const one of [silent, secure]) one.close()
     }
   })
 
