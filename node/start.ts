@@ -2,6 +2,7 @@
 // one to the other; everything else starts from there. main.ts runs it.
 import { fileURLToPath } from 'node:url'
 import { processEnvironment } from './config/read.ts'
+import type { PeerThread } from './daemon/peer-thread.ts'
 import { allowDistantServers } from './platform/outside/connect-attempts.ts'
 import { keepThreadPoolAwake } from './platform/thread-pool.ts'
 
@@ -12,11 +13,12 @@ const environment = processEnvironment()
 // Whoever reads our output may stop reading: `shoal status | head` is no failure.
 process.stdout.on('error', (error: NodeJS.ErrnoException) => process.exit(error.code === 'EPIPE' ? 0 : 74))
 
+const startPeerThread = async (): Promise<PeerThread> => new (await import('./daemon/peer-thread.ts')).PeerThread()
+
 async function start(): Promise<void> {
-  const { PeerThread } = await import('./daemon/peer-thread.ts')
   // A daemon that comes back is held for dead until its peer thread speaks, so that one begins to load before the
   // command does.
-  const early = process.argv[2] === 'daemon' ? new PeerThread() : undefined
+  const early = process.argv[2] === 'daemon' ? await startPeerThread() : undefined
 
   const { defaultHome, runCli } = await import('./cli/program.ts')
   const { settingSpecs } = await import('./daemon/settings.ts')
@@ -31,7 +33,7 @@ async function start(): Promise<void> {
     environment,
     options: Object.values(settingSpecs),
     runDaemon: async (flags, first, started) => {
-      const peerThread = early ?? new PeerThread()
+      const peerThread = early ?? (await startPeerThread())
       try {
         const { runDaemon } = await import('./daemon.ts')
         return await runDaemon(flags, environment, first, started, peerThread)

@@ -3,14 +3,15 @@
 # file times by which the linked program is known to be current. So the package has Shoal as an archive, which the first
 # command unpacks into the user's cache, together with the native packages that npm chose for this machine.
 set -eu
-file=$0
+case $0 in */*) file=$0 ;; *) file=./$0 ;; esac
 while [ -L "$file" ]; do
   target=$(readlink "$file")
-  case $target in /*) file=$target ;; *) file=$(dirname "$file")/$target ;; esac
+  case $target in /*) file=$target ;; *) file=${file%/*}/$target ;; esac
 done
-package=$(CDPATH='' cd -P "$(dirname "$file")" && pwd)
+package=$(CDPATH='' cd -P "${file%/*}/" && pwd)
 copies=${XDG_CACHE_HOME:-$HOME/.cache}/shoal/npm-$(printf %s "$package" | cksum | tr ' ' -)
-copy=$copies/$(cat "$package/build")
+read -r build < "$package/build"
+copy=$copies/$build
 
 unpack() (
   mkdir -p "$copies"

@@ -6,10 +6,12 @@ import { isDeepStrictEqual } from 'node:util'
 import { ShoalError } from '../base/errors.ts'
 import { flagOf } from '../config/read.ts'
 import { ownVersion } from '../platform/files/version.ts'
+import { commandPartOf } from '../platform/linked-program.ts'
+import { keepCompiledCode } from '../platform/linked/kept-code.ts'
 import { flagUnsupported } from './errors.ts'
 import { otherWaysBack, waysBackAfter } from './going-back.ts'
 import { namingOnce } from './remote/naming.ts'
-import type { CliContext, CommonFlags, Flag, GivenOptions, Verb, VerbGroup } from './verb.ts'
+import type { CliContext, CommonFlags, Flag, GivenOptions, Verb, VerbGroup, VerbHeading } from './verb.ts'
 import { daemonVerb } from './verbs/run-daemon.ts'
 
 /** Default folder of `shoal up`. */
@@ -74,16 +76,24 @@ function report(context: CliContext, error: unknown, command = ''): number {
   return status
 }
 
-function attach(parent: Command, verb: Verb, context: CliContext, finish: (status: number) => void): void {
-  const words = verb.usage.split(' ')
-  const names = words.filter((word) => !/^[<[]/.test(word))
+const isArgument = (word: string): boolean => /^[<[]/.test(word)
+const namesOf = ({ usage }: VerbHeading): readonly string[] => usage.split(' ').filter((word) => !isArgument(word))
+
+/** Adds the verb to the list of commands. */
+function addHeading(parent: Command, verb: VerbHeading): Command {
+  const names = namesOf(verb)
   let command = parent
   for (const name of names) {
     const existing = command.commands.find((c) => c.name() === name)
     command = existing ?? command.command(name, verb.hidden === true && name === names.at(-1) ? { hidden: true } : {})
   }
-  command.summary(verb.summary).description(verb.details === undefined ? verb.summary : `${verb.summary}\n\n${verb.details}`)
-  for (const argument of words.filter((word) => /^[<[]/.test(word))) command.argument(argument)
+  const description = verb.details === undefined ? verb.summary : `${verb.summary}\n\n${verb.details}`
+  return command.summary(verb.summary).description(description)
+}
+
+function attach(command: Command, verb: Verb, context: CliContext, finish: (status: number) => void): void {
+  const names = namesOf(verb)
+  for (const argument of verb.usage.split(' ').filter(isArgument)) command.argument(argument)
   const flags = addFlags(command, verb.flags)
   const options = addOptions(command, verb.takesOptions === true ? context.options : [])
   if (verb.examples.length > 0) command.addHelpText('after', `\nExamples:\n${verb.examples.map((example) => `  ${example}`).join('\n')}`)
@@ -119,11 +129,16 @@ function selecting(verb: Verb): Verb {
   return { ...verb, run }
 }
 
-/** The verbs that this command line can mean. */
-async function verbsFor([first]: readonly string[]): Promise<readonly VerbGroup[]> {
-  // People wait for this one many times a day, and the other verbs take longer to load than it does.
-  if (first === 'deploy') return [{ title: 'Commands', verbs: [(await import('./verbs/deploy.ts')).deployVerb] }]
-  return first === daemonVerb.usage ? [{ title: 'Commands', verbs: [daemonVerb] }] : (await import('./verbs/registry.ts')).verbGroups
+/** The verbs that this command line can mean. Loading all of them takes longer than most commands do. */
+async function verbsFor(argv: readonly string[]): Promise<readonly VerbGroup<Verb | VerbHeading>[]> {
+  const only = (...verbs: readonly Verb[]): readonly VerbGroup[] => [{ title: 'Commands', verbs }]
+  if (argv[0] === daemonVerb.usage) return only(daemonVerb)
+  const part = commandPartOf(argv)
+  if (part === 'deploy') return only((await import('./verbs/deploy.ts')).deployVerb)
+  if (part === 'services') return only(...(await import('./verbs/services/verbs.ts')).serviceVerbs)
+  if (part === 'help') return (await import('./verbs/help/outline.ts')).outline
+  if (part === 'version') return []
+  return (await import('./verbs/registry.ts')).verbGroups
 }
 
 /** Runs the command line; answers the exit status. */
@@ -136,7 +151,10 @@ export async function runCli(argv: readonly string[], context: CliContext): Prom
   program.version(`shoal ${ownVersion}`, '-V, --version', 'print the version')
   for (const { title, verbs, parents = {} } of await verbsFor(argv)) {
     program.commandsGroup(`${title}:`)
-    for (const verb of verbs) attach(program, selecting(verb), context, (s) => (status = s))
+    for (const verb of verbs) {
+      const command = addHeading(program, verb)
+      if ('run' in verb) attach(command, selecting(verb), context, (s) => (status = s))
+    }
     for (const [word, summary] of Object.entries(parents)) program.commands.find((command) => command.name() === word)?.description(summary)
   }
   program.helpCommand(true)
@@ -146,7 +164,9 @@ export async function runCli(argv: readonly string[], context: CliContext): Prom
     await program.parseAsync(isDeepStrictEqual(argv, []) ? ['--help'] : withVerbFirst(argv), { from: 'user' })
     return status
   } catch (error) {
-    if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : 2
-    return report(context, error)
+    if (!(error instanceof CommanderError)) return report(context, error)
+    // Commander ends the help and the version by an error too.
+    if (['help', 'version'].includes(commandPartOf(argv) ?? '')) keepCompiledCode()
+    return error.exitCode === 0 ? 0 : 2
   }
 }

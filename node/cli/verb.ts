@@ -122,10 +122,13 @@ export function givenFlags<Values>(flags: Values, keys: readonly (keyof Values &
   return keys.filter((key) => flags[key] !== undefined).map((key) => flagName(flags[key] === false ? `no-${key}` : key))
 }
 
+/** What the list of commands shows of a verb. */
+export type VerbHeading = Pick<Verb, 'usage' | 'summary' | 'details' | 'hidden'>
+
 /** Verbs under one heading of `shoal --help`. */
-export interface VerbGroup {
+export interface VerbGroup<Entry = Verb> {
   readonly title: string
-  readonly verbs: readonly Verb[]
+  readonly verbs: readonly Entry[]
   /** The summaries of first words that only lead to other verbs, such as `volume`. */
   readonly parents?: { readonly [word: string]: string }
 }

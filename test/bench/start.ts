@@ -1,12 +1,14 @@
 // How long one waits: from `shoal up` in an empty folder to three Ready peers, once packages and images are there, and from
 // `kubectl apply` to a Ready Pod whose image is present. And what its start costs a daemon, new or killed. The baselines
-// are the start of a Node that does nothing, and a Pod that runc and the network plugin make alone.
+// are the start of a Node that does nothing, and a Pod that runc and the network plugin make alone. `--only commands`
+// measures nothing but the start of commands.
 import { pods } from '../../node/client/resource-types.ts'
 import type { Client } from '../../node/client/client.ts'
 import { Kubectl } from '../support/kubectl.ts'
 import { BenchCluster, describeLoad, isServing, preparedHome, secondsUntil } from './cluster.ts'
 import { answer, benchOptions, type Figure, median, shown } from './figures.ts'
 import { makeBarePods } from './parts/bare-pods.ts'
+import { commandFigures } from './parts/command-starts.ts'
 import { firstStarts, restarts } from './parts/daemon-starts.ts'
 import { bareNodeStart } from './parts/raw-costs.ts'
 import { compared, inTurns, pick } from './turns.ts'
@@ -107,12 +109,23 @@ async function ofRunningCluster(home: string, podRounds: number, say: Say): Prom
   return podFigures(cluster, podRounds, say).finally(() => cluster.close())
 }
 
+async function ofCommands(home: string | undefined, rounds: number): Promise<readonly Figure[]> {
+  const cluster = await BenchCluster.open(home, '--peers', '1')
+  return commandFigures(cluster.home, rounds).finally(() => cluster.close())
+}
+
 async function main(): Promise<number> {
   const options = benchOptions(process.argv.slice(2))
   const say: Say = (line) => void (options.json ? process.stderr : process.stdout).write(`${line}\n`)
   const podRounds = options.quick ? 2 : 10
   const clusterRounds = options.quick ? 1 : 3
-  const figures = options.home === undefined ? await ofFreshClusters(clusterRounds, podRounds, say) : await ofRunningCluster(options.home, podRounds, say)
+  if (![undefined, 'commands'].includes(options.only)) throw new Error(`--only takes commands, not ${options.only}`)
+  const ofCluster = (): Promise<readonly Figure[]> =>
+    options.home === undefined
+      ? ofFreshClusters(clusterRounds, podRounds, say)
+      : ofRunningCluster(options.home, podRounds, say)
+  const figures = options.only === undefined ? [...(await ofCluster())] : []
+  figures.push(...(await ofCommands(options.home, options.quick ? 3 : 15)))
   say(describeLoad())
   return answer(figures, options, (line) => process.stdout.write(`${line}\n`))
 }

@@ -1,18 +1,21 @@
 // Links 1,800 modules, the sources and their packages, into what loads faster and takes less memory. Each thread of a
-// daemon becomes one script, which platform/linked/script.ts runs. The command becomes modules, of which each run loads
-// some. The sources remain what counts: platform/linked-program.ts tells when the result is out of date, and the
-// program then runs from them. Nothing but the form changes: types, comments and white space go; names stay for stack
-// traces.
+// daemon becomes one script, which platform/linked/script.ts runs. So do the most used parts of the command; the rest
+// becomes modules, of which each run loads some. The sources remain what counts: platform/linked-program.ts tells when
+// the result is out of date, and the program then runs from them. Nothing but the form changes: types, comments and
+// white space go; names stay for stack traces.
 import { createHash } from 'node:crypto'
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
-import { isBuiltin } from 'node:module'
+import { createRequire, isBuiltin } from 'node:module'
 import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { pathToFileURL } from 'node:url'
+import { compileFunction } from 'node:vm'
 import type { BuildOptions, BuildResult, Plugin } from 'esbuild'
 import { expecting, failureCode } from '../../platform/failures.ts'
 import { writeFileAtomicSync } from '../../platform/files/atomic-write.ts'
 import { syncFileSystem } from '../../platform/files/sync.ts'
 import {
+  type CommandPart,
   installedPackages,
   linkedFolder,
   type LinkedProgram,
@@ -30,8 +33,13 @@ const scripts = {
   'log-writer': 'node/store/log/log-writer.ts',
   edge: 'node/edge/entry.ts',
 } as const
-/** `shoal deploy` is a script too: people wait for it many times a day, and as modules it is 200 files. */
-const deployScript = { deploy: 'node/start.ts' } as const
+/** The parts of the command are scripts too, each with the verbs that node/cli/program.ts imports for it. */
+const partVerbs: Record<CommandPart, string | undefined> = {
+  deploy: './verbs/deploy.ts',
+  services: './verbs/services/verbs.ts',
+  help: './verbs/help/outline.ts',
+  version: undefined,
+}
 /** Modules, by name. */
 const modules = {
   start: 'node/start.ts',
@@ -170,7 +178,7 @@ const importedLate: readonly string[] = ['re2js', 'jsonpath-rfc9535']
 const lateParts = (found: Map<string, string>): Plugin => ({
   name: 'late parts',
   setup: (build) => {
-    build.onResolve({ filter: /^[^.]|\/verbs\/(registry|deploy)\.ts$/ }, ({ path, kind }) => {
+    build.onResolve({ filter: /^[^.]|^\.\/verbs\// }, ({ path, kind }) => {
       const isLate = kind === 'dynamic-import' || importedLate.includes(path)
       if (!isLate || isBuiltin(path) || isAbsolute(path) || nativePackages.includes(path)) return undefined
       if (!path.startsWith('.')) found.set(lateFile(path), path)
@@ -179,22 +187,58 @@ const lateParts = (found: Map<string, string>): Plugin => ({
   },
 })
 
-/** What `shoal deploy` never loads. */
-const onlyDeploy: Plugin = {
-  name: 'only deploy',
+/** Leaves out the daemon, and all verbs but these. */
+const onlyVerbs = (kept: string | undefined): Plugin => ({
+  name: 'only verbs',
   setup: (build) => {
-    build.onResolve({ filter: /^\.\/(daemon|verbs\/registry)\.ts$/ }, ({ path, kind }) =>
+    build.onResolve({ filter: /^\.\/(daemon\.ts|daemon\/peer-thread\.ts|verbs\/.+)$/ }, ({ path, kind }) =>
+      kind === 'dynamic-import' && path !== kept ? { path, external: true } : undefined,
+    )
+  },
+})
+
+type Linked = BuildResult<{ metafile: true; write: false }>
+type LinkOptions = BuildOptions & { metafile: true; write: false }
+
+const inputsOf = ({ metafile }: Linked): readonly string[] => Object.keys(metafile.inputs)
+
+const neverLate: Plugin = {
+  name: 'never late',
+  setup: (build) => {
+    build.onResolve({ filter: /./ }, ({ path, kind }) =>
       kind === 'dynamic-import' ? { path, external: true } : undefined,
     )
   },
 }
 
-type Linked = BuildResult<{ metafile: true; write: false }>
+/** Runs the outline of the verbs, and puts its value in its place. Adds the sources that this needed to `inputs`. */
+const evaluatedOutline = (project: string, options: LinkOptions, inputs: string[]): Plugin => ({
+  name: 'evaluated outline',
+  setup: (build) => {
+    build.onLoad({ filter: /\/verbs\/help\/outline\.ts$/ }, async ({ path }) => {
+      const plugins = [neverLate, ...(options.plugins ?? [])]
+      const bare = { banner: {}, footer: {}, sourcemap: false }
+      const linked = await build.esbuild.build({ ...options, ...bare, entryPoints: [path], plugins })
+      inputs.push(...inputsOf(linked))
+      const address = pathToFileURL(join(project, linkedFolder, 'linked/outline.js')).href
+      const loaded = { exports: { outline: [] } }
+      const run = compileFunction(linked.outputFiles[0]?.text ?? '', ['module', 'require', 'linkedAddress'])
+      run(loaded, createRequire(address), address)
+      return { contents: `export const outline = ${JSON.stringify(loaded.exports.outline)}`, loader: 'js' }
+    })
+  },
+})
 
-async function linkSources(project: string): Promise<readonly Linked[]> {
+/** What esbuild made, and of which files each part of the command was made. */
+interface Builds {
+  readonly results: readonly Linked[]
+  readonly parts: ReadonlyMap<string, readonly string[]>
+}
+
+async function linkSources(project: string): Promise<Builds> {
   // Only who links needs it: it is a program of its own.
   const { build } = await import('esbuild')
-  const common: BuildOptions & { metafile: true; write: false } = {
+  const common: LinkOptions = {
     absWorkingDir: project,
     outdir: join(project, linkedFolder, 'linked'),
     tsconfigRaw: '{}',
@@ -216,7 +260,7 @@ async function linkSources(project: string): Promise<readonly Linked[]> {
   }
   const late = new Map<string, string>()
   const own = [builtins, importMeta(project), generated(project), levelBinding]
-  const asScript: typeof common = {
+  const asScript: LinkOptions = {
     ...common,
     format: 'cjs',
     banner: { js: scriptForm.banner },
@@ -224,9 +268,23 @@ async function linkSources(project: string): Promise<readonly Linked[]> {
     define: { 'import.meta.url': 'linkedAddress' },
     supported: { 'dynamic-import': false },
   }
-  return [
+  const runner = await build({
+    ...common,
+    entryPoints: { 'linked-script': scriptRunner },
+    format: 'cjs',
+    outExtension: { '.js': '.cjs' },
+  })
+  const results = [runner]
+  const parts = new Map<string, readonly string[]>()
+  for (const [part, verbs] of Object.entries(partVerbs)) {
+    const inputs = [...inputsOf(runner)]
+    const plugins = [onlyVerbs(verbs), evaluatedOutline(project, { ...asScript, plugins: own }, inputs), ...own]
+    const linked = await build({ ...asScript, entryPoints: { [part]: `entry:${modules.start}` }, plugins })
+    results.push(linked)
+    parts.set(part, [...inputs, ...inputsOf(linked)])
+  }
+  results.push(
     await build({ ...asScript, entryPoints: generatedFrom('entry', scripts), plugins: [lateParts(late), ...own] }),
-    await build({ ...asScript, entryPoints: generatedFrom('entry', deployScript), plugins: [onlyDeploy, ...own] }),
     await build({
       ...common,
       entryPoints: { ...generatedFrom('entry', modules), ...generatedFrom('package', Object.fromEntries(late)) },
@@ -236,13 +294,8 @@ async function linkSources(project: string): Promise<readonly Linked[]> {
       banner: { js: banner },
       plugins: own,
     }),
-    await build({
-      ...common,
-      entryPoints: { 'linked-script': scriptRunner },
-      format: 'cjs',
-      outExtension: { '.js': '.cjs' },
-    }),
-  ]
+  )
+  return { results, parts }
 }
 
 /** Fills the folder `fresh` and gives it its name, which is answered. */
@@ -251,8 +304,10 @@ async function write(project: string, fresh: string, results: readonly Linked[])
   const texts = new Map(
     results.flatMap(({ outputFiles }) => outputFiles.map(({ path, text }) => [basename(path), text] as const)),
   )
-  for (const name of Object.keys({ ...scripts, ...deployScript }))
-    texts.set(`${name}.cjs`, `require('./linked-script.cjs').runLinkedScript(require.resolve('./${name}.js'))`)
+  for (const name of Object.keys({ ...scripts, ...partVerbs })) {
+    const words = `require.resolve('./${name}.js')${name === 'services' ? ', process.argv[2]' : ''}`
+    texts.set(`${name}.cjs`, `require('./linked-script.cjs').runLinkedScript(${words})`)
+  }
   const folder = createHash('sha256')
     .update([...texts.values()].join('\0'))
     .digest('hex')
@@ -314,20 +369,28 @@ export async function linkProgram(folder: string): Promise<boolean> {
   }
 }
 
+/** The files by whose states one can tell that one of these inputs has changed. */
+const watched = (inputs: readonly string[]): readonly string[] =>
+  [...new Set(inputs)]
+    .filter((path) => !/(^|\/)node_modules\/|^(builtin|builtin-exports|generated):/.test(path))
+    .concat(installedPackages)
+
 async function linkInto(project: string, fresh: string): Promise<boolean> {
   const top = dirname(fresh)
   for (let attempt = 0; attempt < attempts; attempt++) {
     const startSecond = Math.floor(Date.now() / 1000)
-    const results = await linkSources(project)
-    const files = [...new Set(results.flatMap(({ metafile }) => Object.keys(metafile.inputs)))]
-      .filter((path) => !/(^|\/)node_modules\/|^(builtin|builtin-exports|generated):/.test(path))
-      .concat(installedPackages)
+    const { results, parts } = await linkSources(project)
+    const files = watched(results.flatMap(inputsOf))
     const inputs = Object.fromEntries(files.map((path) => [path, stateOf(project, path)]))
     if (Object.values(inputs).some((state) => Number(state.split(' ')[1]) >= startSecond)) {
       await sleep(1_000)
       continue
     }
-    const program: LinkedProgram = { folder: await write(project, fresh, results), inputs }
+    const program: LinkedProgram = {
+      folder: await write(project, fresh, results),
+      inputs,
+      parts: Object.fromEntries([...parts].map(([part, paths]) => [part, watched(paths)])),
+    }
     writeFileAtomicSync(join(top, 'current.json'), JSON.stringify(program), {
       temporary: join(top, `current.${process.pid}`),
     })

@@ -8,6 +8,7 @@ import { inProjectTerms } from '../../deploy/project-words.ts'
 import { manager, projectOf } from '../../deploy/rollout/kinds.ts'
 import { isPodActive, isPodTerminal } from '../../objects/pods/lifecycle.ts'
 import { emptyRecord, originText, shortImage } from '../../objects/pods/project-record.ts'
+import { keepCompiledCode } from '../../platform/linked/kept-code.ts'
 import { withConnection } from '../deploying/connection.ts'
 import { badArgument } from '../errors.ts'
 import { plainLine } from '../pod-words.ts'
@@ -88,6 +89,7 @@ export function runLs(context: CliContext, flags: LsFlags): Promise<number> {
     }
     const lines = isJson ? [JSON.stringify(rows)] : tableOf(projectColumns, rows)
     for (const line of flags.quiet === true ? rows.map(({ Name }) => Name) : lines) context.out(line)
+    keepCompiledCode()
     return 0
   })
 }

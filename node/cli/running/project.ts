@@ -2,6 +2,7 @@
 import { findService, pickReplica, type ProjectPlace, readPods, readServices } from '../../deploy/operating/services.ts'
 import { deployedProject } from '../../deploy/rollout/undeploy.ts'
 import type { Pod } from '../../objects/generated/core-v1.ts'
+import { keepCodeAfterStart, keepCompiledCode } from '../../platform/linked/kept-code.ts'
 import { type Connection, withConnection } from '../deploying/connection.ts'
 import type { ProjectFlags } from '../deploying/flags.ts'
 import { projectNamespace } from '../deploying/project-name.ts'
@@ -23,7 +24,11 @@ export function withProject<T>(
   const namespace = projectNamespace(context, flags)
   return withConnection(context, flags, async (connection) => {
     const project = await deployedProject(connection.client, namespace)
-    return use({ ...connection, namespace, project })
+    // `logs --follow` never gets to the end.
+    keepCodeAfterStart()
+    const result = await use({ ...connection, namespace, project })
+    keepCompiledCode()
+    return result
   })
 }
 

@@ -18,15 +18,13 @@ import { bundleVerb, installVerb, useProxyVerb } from './install.ts'
 import { linkVerb, pauseImageVerb, runtimeConfigVerb, runtimeRepairVerb, stateVerb } from './inner.ts'
 import { kubeconfigVerb, leaveVerb, peerRemoveVerb, peerTrustVerb, statusVerb } from './cluster.ts'
 import { keysRotateVerb } from './keys.ts'
-import { logsVerb } from './logs.ts'
 import { overlayVerb } from './overlay.ts'
 import { recoverVerb } from './recover.ts'
 import { policyVerb } from './backups/policy.ts'
 import { promoteVerb } from './backups/takeover.ts'
 import { restoreVerb } from './restore.ts'
 import { daemonVerb } from './run-daemon.ts'
-import { cpVerb, execVerb, portForwardVerb, runVerb } from './services/access.ts'
-import { lsVerb, psVerb, restartVerb, scaleVerb, startVerb, stopVerb } from './services/lifecycle.ts'
+import { serviceVerbs } from './services/verbs.ts'
 import { simVerb } from './sim.ts'
 import { auditVerbs } from './team/audit.ts'
 import { grantVerb } from './team/grant.ts'
@@ -52,23 +50,7 @@ import { whyVerb } from './why.ts'
 export const verbGroups: readonly VerbGroup[] = [
   {
     title: 'Applications',
-    verbs: [
-      deployVerb,
-      lsVerb,
-      psVerb,
-      logsVerb,
-      execVerb,
-      runVerb,
-      restartVerb,
-      stopVerb,
-      startVerb,
-      scaleVerb,
-      cpVerb,
-      portForwardVerb,
-      historyVerb,
-      rollbackVerb,
-      undeployVerb,
-    ],
+    verbs: [deployVerb, ...serviceVerbs, historyVerb, rollbackVerb, undeployVerb],
   },
   {
     title: 'Status and troubleshooting',

@@ -2,8 +2,9 @@
 // of a module only what V8 compiles before the module runs, so each start would compile anew whatever it calls, and
 // look for a hundred files. V8 itself refuses code that was made with other flags.
 // Linking says what such a script looks like.
-import { readFileSync } from 'node:fs'
-import { createRequire } from 'node:module'
+import { accessSync, constants, readFileSync } from 'node:fs'
+import { createRequire, getCompileCacheDir } from 'node:module'
+import { basename, dirname, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { Script } from 'node:vm'
 import { crc32 } from 'node:zlib'
@@ -44,10 +45,24 @@ function keep(file: string, code: Buffer): void {
   }
 }
 
-/** Runs the script in `path`. */
-export function runLinkedScript(path: string): void {
-  const file = `${path}.code`
-  const cachedData = keptCode(file)
+/** Where this user keeps code: at `beside` its script, or else in Node's cache, since packages belong to root. */
+function writableFor(beside: string): string {
+  const folder = dirname(beside)
+  try {
+    accessSync(folder, constants.W_OK)
+    return beside
+  } catch (error) {
+    const cache = expecting(['EACCES', 'EPERM', 'EROFS'], getCompileCacheDir())(error)
+    // The folder's name is the hash of its scripts.
+    return cache === undefined ? beside : join(cache, `${basename(folder)}-${basename(beside)}`)
+  }
+}
+
+/** Runs the script in `path`. One that has several verbs keeps code for each, since each calls other functions. */
+export function runLinkedScript(path: string, verb?: string): void {
+  const beside = verb === undefined ? `${path}.code` : `${path}.${verb}.code`
+  const file = writableFor(beside)
+  const cachedData = keptCode(file) ?? keptCode(beside)
   const address = pathToFileURL(path).href
   const script = new Script(readFileSync(path, 'utf8'), {
     filename: address,

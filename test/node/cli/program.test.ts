@@ -4,6 +4,8 @@ import { readFileSync } from 'node:fs'
 import { defaultHome, describeError } from '../../../node/cli/program.ts'
 import { notUp } from '../../../node/cli/errors.ts'
 import { verbs } from '../../../node/cli/verbs/registry.ts'
+import { serviceVerbs } from '../../../node/cli/verbs/services/verbs.ts'
+import { commandPartOf } from '../../../node/platform/linked-program.ts'
 import { TestCommand } from '../../support/cli/command.ts'
 import { matchesGolden } from '../../support/golden.ts'
 
@@ -17,6 +19,16 @@ describe('cli / program', () => {
     equal(help.status, 0)
     matchesGolden('cli/help.txt', `${help.out.join('\n')}\n`)
     deepEqual(await command.run(), help)
+  })
+
+  it('lists the same commands from the outline as from all verbs', async () => {
+    const fromAll = await command.run('--help', '--help')
+    for (const word of ['--help', '-h', 'help']) deepEqual(await command.run(word), fromAll)
+    deepEqual(await command.run('help', 'ps'), await command.run('ps', '--help'))
+  })
+
+  it('loads the verbs for services alone, and only for these', () => {
+    deepEqual(verbs.filter(({ usage }) => commandPartOf(usage.split(' ')) === 'services'), serviceVerbs)
   })
 
   it('describes every group of verbs', async () => {

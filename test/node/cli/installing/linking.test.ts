@@ -5,6 +5,7 @@ import {
   chmodSync,
   cpSync,
   existsSync,
+  globSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -169,6 +170,36 @@ describe('cli / installing / linking', () => {
     equal(run(project)[1], 'changed')
   })
 
+  it('runs a part of the command until one of its own sources changes, also one of the outline', async () => {
+    const verbs = "process.argv[2] === '--help' ? import('./verbs/help/outline.ts') : import('./verbs/registry.ts')"
+    const print = "console.log(outline, /start\\.ts:1\\)?$/m.test(new Error().stack) ? 'linked' : 'sources')"
+    put('node/start.ts', `void (${verbs}).then(({ outline }) => ${print})`)
+    put('node/verbs/help/outline.ts', "import { word } from '../word.ts'\nexport const outline = word.toUpperCase()")
+    put('node/verbs/word.ts', "export const word = 'old'")
+    put('node/verbs/registry.ts', "export const outline = 'all'")
+    await linkProgram(project)
+    put('node/verbs/registry.ts', "export const outline = 'any'", 30)
+    deepEqual([run(project, '--help'), run(project, 'status')], [['OLD linked'], ['any sources']])
+    put('node/verbs/word.ts', "export const word = 'new'", 30)
+    deepEqual(run(project, '--help'), ['NEW sources'])
+  })
+
+  it("keeps the code in Node's cache for a user who may not write beside the script", async () => {
+    put('node/start.ts', "import { keepCompiledCode } from './platform/linked/kept-code.ts'\nkeepCompiledCode()")
+    await linkProgram(project)
+    const cache = join(project, 'cache')
+    const readOnly = 'mount --bind -o ro "$0" "$0" && exec "$@"'
+    const command = [join(project, linkedFolder), process.execPath, join(project, 'node/main.ts'), 'ps']
+    const keptByRun = (): readonly number[] => {
+      const env = { ...process.env, NODE_COMPILE_CACHE: cache }
+      execFileSync('unshare', ['--mount', 'sh', '-c', readOnly, ...command], { env })
+      return globSync(`${cache}/*/*-services.js.ps.code`).map((file) => statSync(file).ino)
+    }
+    const kept = keptByRun()
+    equal(kept.length, 1)
+    deepEqual(keptByRun(), kept)
+  })
+
   it('is out of date with other packages', async () => {
     await linkProgram(project)
     put('node_modules/.package-lock.json', '{ }')
@@ -268,5 +299,23 @@ describe('cli / installing / linking', () => {
       `${bytes} bytes: packages that a daemon does not need at once are loaded by an import() of their own`,
     )
     match(execFileSync(process.execPath, [join(root, 'node/main.ts'), '--version'], { encoding: 'utf8' }), /^shoal \d/)
+  })
+
+  it('loads only the command that runs', async function () {
+    this.timeout(180_000)
+    equal(await linkProgram(root), true)
+    const folder = join(root, linkedFolder, linkedProgram(root)?.folder ?? '')
+    const textOf = (part: string): string => readFileSync(join(folder, `${part}.js`), 'utf8')
+    const verbsIn = (part: string): readonly string[] =>
+      [...textOf(part).matchAll(/"node\/cli\/verbs\/([\w/-]+)\.ts"\(\)/g)].map(([, name = '']) => name).sort()
+    deepEqual(verbsIn('version'), ['run-daemon'])
+    deepEqual(verbsIn('help'), ['help/outline', 'run-daemon'])
+    deepEqual(verbsIn('services'), ['logs', 'run-daemon', 'services/access', 'services/lifecycle', 'services/verbs'])
+    ok(textOf('services').length < 1.2e6, 'the verbs for services import something large')
+
+    const tell = 'data:text/javascript,process.on("exit", () => console.log(process.moduleLoadList.join()))'
+    const help = execFileSync(process.execPath, ['--import', tell, join(root, 'node/main.ts')], { encoding: 'utf8' })
+    ok(help.startsWith(readFileSync(join(root, 'test/golden/cli/help.txt'), 'utf8')), help)
+    deepEqual(help.match(/NativeModule (tls|crypto|http),/g), null)
   })
 })

@@ -9,10 +9,12 @@ const folder = join(import.meta.dirname, '../../../../node/cli/verbs')
 describe('cli / verbs / registry', () => {
   it('has no call twice', () => equal(new Set(verbs.map((verb) => verb.usage.replace(/ [<[].*/, ''))).size, verbs.length))
 
-  it('lists every exported verb', () => {
-    const registry = readFileSync(join(folder, 'registry.ts'), 'utf8')
+  it('lists every exported verb', async () => {
     for (const file of globSync('**/*.ts', { cwd: folder })) {
-      for (const [, name = ''] of readFileSync(join(folder, file), 'utf8').matchAll(/^export const (\w+) = defineVerb/gm)) ok(new RegExp(`\\b${name}\\b`).test(registry.split('readonly VerbGroup[]')[1] ?? ''), `${name} of ${file}`)
+      const declared = readFileSync(join(folder, file), 'utf8').matchAll(/^export const (\w+) = defineVerb/gm)
+      for (const [, name = ''] of declared) {
+        ok(verbs.includes((await import(join(folder, file)))[name]), `${name} of ${file}`)
+      }
     }
   })
 })
