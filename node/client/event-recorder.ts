@@ -161,16 +161,11 @@ class Recorder implements EventRecorder {
     this.#isSending = false
   }
 
-  /**
-   * Lets routine events gather for a moment, as long as the owner is in a burst. All nodes end that wait at the same
-   * times of the cluster's clock, so that one commit takes the events and Pod statuses of all.
-   */
+  /** Lets routine events gather for a moment, as long as the owner is in a burst. */
   async #gather(): Promise<void> {
     const { clock, isInBurst } = this.#deps
-    const untilMs = clock.bootMs() + eventGatherMs - (clock.wallMs() % eventGatherMs)
-    const mayWait = (): boolean => isInBurst?.() === true && !this.#hasWarning && this.#queue.length < eventBatchMost
-    while (mayWait() && clock.bootMs() < untilMs)
-      await delay(clock, Math.min(eventGatherLookMs, untilMs - clock.bootMs()))
+    const untilMs = clock.bootMs() + eventGatherMs
+    while (isInBurst?.() === true && !this.#hasWarning && this.#queue.length < eventBatchMost && clock.bootMs() < untilMs) await delay(clock, eventGatherLookMs)
   }
 
   #batch(): readonly Queued[] {

@@ -258,7 +258,6 @@ export async function runMachine(
       rulesInForce: (timeoutMs) => network.whenInForce(timeoutMs),
       waitEndpointOut: (waited, timeoutMs) => network.waitEndpointOut(waited, timeoutMs),
       clusterRanges: [clusterCidr, services],
-      hasPolicies: () => network.hasPolicies(),
       preferAddress: (wanted) => network.preferAddress(wanted),
       imageFromPeers: (image, archive, from, pulled) =>
         imageFromPeers(

@@ -409,7 +409,6 @@ class NodeKubelet implements Kubelet {
       closedPorts: closedPortsOf(pod, this.#options.dataDirectory),
       longestBackOffMs: this.#options.maxRestartDelaySeconds * 1000,
       hostAddresses: () => this.#options.addresses,
-      mayBatch: () => this.#starts.isCrowded && this.#deps.hasPolicies?.() === false,
       startSlot: (run, addresses) => (addresses.length === 0 ? this.#starts.sandbox(run) : this.#wishes.run(() => this.#starts.sandbox(() => {
         for (const address of addresses) this.#deps.preferAddress?.(address)
         return run()

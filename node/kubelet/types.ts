@@ -53,8 +53,6 @@ export interface KubeletDeps {
   readonly flushState: () => Promise<unknown>
   /** The IPv4 ranges of Pods and Services. */
   readonly clusterRanges?: readonly string[] | undefined
-  /** Whether there are network policies. Then other nodes need a new Pod's address before its containers start. */
-  readonly hasPolicies?: () => boolean
   /** The next sandbox should get this address, if it is free. */
   readonly preferAddress?: (address: string) => void
   /** Writes an archive of an image that was loaded on another peer into `file`; false when no peer that was asked has it. */

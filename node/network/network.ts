@@ -327,11 +327,6 @@ export class Network implements Startable {
     return await this.#policies.admit(uid, addresses, needsIsolation) ?? this.#rehearsal.admit()
   }
 
-  /** Whether the cluster has network policies or isolated namespaces. */
-  hasPolicies(): boolean {
-    return this.#policies.hasPolicies()
-  }
-
   /** Whether Pods are cut off from the outside, because the cluster rehearses a restore. */
   isRehearsal(): Promise<boolean> {
     return this.#rehearsal.isActive()

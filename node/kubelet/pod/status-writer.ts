@@ -9,7 +9,6 @@ import { pods } from '../../client/resource-types.ts'
 import type { Logger } from '../../base/logger.ts'
 import type { LeaseView } from '../../base/views.ts'
 import type { Pod, PodStatus } from '../../objects/generated/core-v1.ts'
-import { isPodTerminal } from '../../objects/pods/lifecycle.ts'
 import { syncBackOffMostMs } from '../limits.ts'
 import { sameStatus } from './status.ts'
 import { identityOf } from '../view.ts'
@@ -20,15 +19,11 @@ export interface StatusWriterDeps {
   readonly logger: Logger
   /** Its return shows that there is a quorum again. */
   readonly lease?: LeaseView
-  /** Whether the progress of starting Pods may wait, to be written together with that of others. */
-  readonly mayBatch?: () => boolean
   /** The API's answer to a write: the newest Pod. */
   readonly onPod: (pod: Pod) => void
 }
 
 const firstRetryMs = 200
-/** Batched statuses are written at multiples of this on the cluster's clock, so that one commit takes many. */
-export const statusBatchMs = 500
 
 export class StatusWriter {
   readonly #deps: StatusWriterDeps
@@ -42,7 +37,6 @@ export class StatusWriter {
   #failures = 0
   #timer: Timer | undefined
   #delayed: Timer | undefined
-  #batched: Timer | undefined
   #stopped = false
 
   constructor(deps: StatusWriterDeps, pod: Pod) {
@@ -61,11 +55,7 @@ export class StatusWriter {
     this.#delayed?.cancel()
     this.#wanted = status
     this.#last = status
-    if (this.#timer !== undefined) return
-    const { clock, mayBatch } = this.#deps
-    const isStarting = this.#pod.status?.phase === 'Pending' && !isPodTerminal({ ...this.#pod, status })
-    if (!isStarting || mayBatch?.() !== true) return this.#start()
-    this.#batched ??= clock.after(statusBatchMs - (clock.wallMs() % statusBatchMs), () => this.#startBatched())
+    if (this.#timer === undefined) this.#start()
   }
 
   /** Sets the status after a delay, unless another one is set first. */
@@ -81,23 +71,13 @@ export class StatusWriter {
 
   /** Resolves when the status last set is written, or the write failed. */
   async flush(): Promise<void> {
-    this.#startBatched()
     await this.#writing
   }
 
   stop(): void {
     this.#stopped = true
     this.#delayed?.cancel()
-    this.#batched?.cancel()
     this.#timer?.cancel()
-  }
-
-  /** After a failure, the retry takes it along. */
-  #startBatched(): void {
-    if (this.#batched === undefined) return
-    this.#batched.cancel()
-    this.#batched = undefined
-    if (this.#timer === undefined) this.#start()
   }
 
   #start(): void {

@@ -22,7 +22,7 @@ import type { StatusWriterDeps } from './status-writer.ts'
 export interface WorkerDeps
   extends
     EndingDeps,
-    Pick<StatusWriterDeps, 'lease' | 'mayBatch'>,
+    Pick<StatusWriterDeps, 'lease'>,
     Omit<ResizerDeps, keyof EndingDeps | 'restart' | 'onResized'>,
     Pick<RemainsDeps, 'userRanges'>,
     Pick<SandboxDeps, 'startSlot' | 'networkReady'>,

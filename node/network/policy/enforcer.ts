@@ -123,7 +123,7 @@ export class PolicyEnforcer {
   async admit(uid: string, addresses: readonly string[], needsIsolation = false): Promise<string | undefined> {
     await this.#deps.informers.whenSynced()
     if (needsIsolation && !(this.#isInIsolatedNamespace(uid) && addresses.length > 0)) return 'its namespace is not isolated on this node'
-    if (!this.hasPolicies() || addresses.length === 0) return undefined
+    if (!this.#hasPolicies() || addresses.length === 0) return undefined
     this.#early.set(uid, addresses)
     const isIsolated = this.#isolations(new Set(), this.#ownPods.cache.list()).some((one) => one.addresses.some((address) => addresses.includes(address)))
     if (!this.#begun) return isIsolated ? 'the Pod network of this machine is not set up yet' : undefined
@@ -143,8 +143,7 @@ export class PolicyEnforcer {
     return hasIsolatedLabel(this.#namespaces.cache.get(pod?.metadata.namespace ?? ''))
   }
 
-  /** Isolated namespaces count. */
-  hasPolicies(): boolean {
+  #hasPolicies(): boolean {
     return this.#policies.cache.size > 0 || this.#namespaces.cache.list().some(hasIsolatedLabel)
   }
 
@@ -165,7 +164,7 @@ export class PolicyEnforcer {
   }
 
   #podsChanged(): void {
-    if (this.hasPolicies()) this.#loading.changed()
+    if (this.#hasPolicies()) this.#loading.changed()
   }
 
   /** Follows the Pods that are named now. Undefined if they are known; else it resolves when they are. */

@@ -114,14 +114,6 @@ describe('client / event recorder', () => {
       assert.deepEqual([await pass(eventGatherMs - eventGatherLookMs), await pass(eventGatherLookMs)], [0, 5])
     })
 
-    it('ends the wait at a full second of the clock', async () => {
-      isInBurst = true
-      api.clock.advance(eventGatherMs - eventGatherLookMs)
-      tell(0)
-      assert.equal(all().length, 0)
-      assert.equal(await pass(eventGatherLookMs), 1)
-    })
-
     it('sends what has gathered when a warning comes, and when the burst is over', async () => {
       isInBurst = true
       tell(0)

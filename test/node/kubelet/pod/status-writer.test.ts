@@ -4,7 +4,7 @@ import { silentLogger } from '../../../../node/base/logger.ts'
 import { createClient } from '../../../../node/client/client.ts'
 import type { ApiRequest, Transport } from '../../../../node/client/types.ts'
 import type { Pod } from '../../../../node/objects/generated/core-v1.ts'
-import { statusBatchMs, StatusWriter } from '../../../../node/kubelet/pod/status-writer.ts'
+import { StatusWriter } from '../../../../node/kubelet/pod/status-writer.ts'
 import { eventually } from '../../../support/eventually.ts'
 import { FakeApi, settle } from '../../../support/api/fake-api.ts'
 import { makePod } from '../../../support/kubelet/pod-fixtures.ts'
@@ -13,13 +13,11 @@ describe('kubelet / pod / status writer', () => {
   let api: FakeApi
   let pod: Pod
   let isAway: boolean
-  let mayBatch: boolean
   let patches: ApiRequest[]
   let writer: StatusWriter
   beforeEach(async () => {
     api = new FakeApi()
     isAway = false
-    mayBatch = false
     patches = []
     pod = await api.send({ method: 'POST', path: '/api/v1/namespaces/default/pods', body: makePod({}, { uid: undefined, resourceVersion: undefined }) }) as Pod
     const transport: Transport = {
@@ -29,8 +27,7 @@ describe('kubelet / pod / status writer', () => {
       },
       watch: (request, signal) => api.watch(request, signal),
     }
-    const deps = { client: createClient(transport), clock: api.clock, logger: silentLogger, onPod: () => undefined }
-    writer = new StatusWriter({ ...deps, mayBatch: () => mayBatch }, pod)
+    writer = new StatusWriter({ client: createClient(transport), clock: api.clock, logger: silentLogger, onPod: () => undefined }, pod)
   })
   afterEach(() => writer.stop())
   const stored = async (): Promise<Pod> => await api.send({ method: 'GET', path: '/api/v1/namespaces/default/pods/web' }) as Pod
@@ -42,41 +39,6 @@ describe('kubelet / pod / status writer', () => {
     await writer.flush()
     equal((await stored()).status?.phase, 'Running')
     equal(patches.length, 2)
-  })
-  describe('while many Pods start', () => {
-    const begin = async (phase: string): Promise<void> => {
-      writer.set({ phase })
-      await writer.flush()
-      patches = []
-      mayBatch = true
-    }
-
-    it('writes the steps of a start as one, when the clock reaches the next batch', async () => {
-      await begin('Pending')
-      api.clock.advance(statusBatchMs - (api.clock.wallMs() % statusBatchMs) + 100)
-      writer.set({ phase: 'Pending', podIP: '1' })
-      api.clock.advance(statusBatchMs - 101)
-      writer.set({ phase: 'Running', podIP: '1' })
-      equal(patches.length, 0)
-      api.clock.advance(1)
-      await settle()
-      deepEqual([patches.length, (await stored()).status?.phase], [1, 'Running'])
-    })
-
-    for (const [before, phase] of [['Pending', 'Failed'], ['Running', 'Running']] as const) {
-      it(`writes at once that a Pod which was ${before} is ${phase}`, async () => {
-        await begin(before)
-        writer.set({ phase, message: 'news' })
-        equal(patches.length, 1)
-      })
-    }
-
-    it('does not let a flush wait for the batch', async () => {
-      await begin('Pending')
-      writer.set({ phase: 'Running' })
-      await writer.flush()
-      equal((await stored()).status?.phase, 'Running')
-    })
   })
   it('writes nothing when nothing changed', async () => {
     writer.set({ phase: 'Running' })
