@@ -38,7 +38,7 @@ function composeFile(hasHealthcheck: boolean): string {
     expose: [8080],
     stop_signal: 'SIGKILL',
   }
-  const checked = { ...service, healthcheck: { test: ['CMD', 'true'], interval: '10s' } }
+  const checked = { ...service, healthcheck: { test: ['CMD', 'true'] } }
   return JSON.stringify({ services: { web: service, db: hasHealthcheck ? checked : service, cache: service } })
 }
 
