@@ -7,11 +7,13 @@ import { readCgroupCounters, readCgroupsBelow } from '../../platform/cgroup-use.
 import type { RuntimeContainer } from '../runtime/types.ts'
 import { podUidLabel } from '../spec/configs.ts'
 import { identityOf } from '../view.ts'
-import type { ContainerReaderDeps } from './container-reader.ts'
 import type { UsageSample } from './usage.ts'
 
 /** Who knows the groups of Pods. */
-export interface GroupCountsDeps extends Pick<ContainerReaderDeps, 'pods' | 'groupOf'> {
+export interface GroupCountsDeps {
+  readonly pods: () => readonly Pod[]
+  /** The control group of a Pod; undefined where there are none. */
+  readonly groupOf: (pod: Pod) => Promise<string | undefined>
   readonly clock: Pick<Clock, 'wallMs'>
   readonly machine: () => { readonly cgroups: { readonly isUnified: boolean } }
 }
