@@ -64,8 +64,12 @@ export function linkedProgram(project: string, part?: CommandPart): LinkedProgra
   return paths?.every((path) => program.inputs[path] === stateOf(project, path)) === true ? program : undefined
 }
 
-/** The address at which a daemon, a part of the command or the whole command begins, if it is linked and up to date. */
-export function linkedStart(project: string, isDaemon: boolean, part?: CommandPart): string | undefined {
+/**
+ * The address at which a daemon, a part of the command or the whole command begins, if it is linked and up to date.
+ * `true` stands for the part `deploy`.
+ */
+export function linkedStart(project: string, isDaemon: boolean, wanted?: CommandPart | boolean): string | undefined {
+  const part = wanted === true ? 'deploy' : wanted || undefined
   const program = linkedProgram(project, part)
   const command = part === undefined ? 'start.js' : `${part}.cjs`
   return program === undefined

@@ -274,7 +274,7 @@ async function linkSources(project: string): Promise<Builds> {
     format: 'cjs',
     outExtension: { '.js': '.cjs' },
   })
-  const results = [runner]
+  const results: Linked[] = [runner]
   const parts = new Map<string, readonly string[]>()
   for (const [part, verbs] of Object.entries(partVerbs)) {
     const inputs = [...inputsOf(runner)]
