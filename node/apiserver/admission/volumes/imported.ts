@@ -77,8 +77,10 @@ export const exportedClaimRef: AdmissionPlugin = {
     const mayBeStale = old === undefined ? isExported(object) : claimKeyOf(old) === claimKeyOf(object)
     if (!mayBeStale || !(await namesUnknownClaim(object, world))) return object
     const volume = withoutProvisionerFinalizer(object)
-    if (old !== undefined)
+    if (old !== undefined) {
+      warn('spec.claimRef.uid names no claim of this cluster, so the volume keeps its binding')
       return mapField(volume, 'spec', (spec) => withFields(spec, { claimRef: valueIn(old, 'spec', 'claimRef') }))
+    }
     if (annotationOf(volume, provisionedBy) === ownProvisioner)
       warn('an exported volume has no data, and starts empty unless its node has its folder: see `shoal restore`')
     return released(volume)

@@ -20,7 +20,10 @@ describe('copies / admission / eviction of Pods with volumes', () => {
   after(() => fixture.stop())
 
   /** A Node, a volume, a claim and a Pod, all of this name. */
-  async function make(name: string, { isCordoned = true, hasCopies = true, ofNode = {} } = {}): Promise<void> {
+  async function make(
+    name: string,
+    { isCordoned = true, hasCopies = true, ofNode = {}, claimUid = '' } = {},
+  ): Promise<void> {
     const anew = { name, uid: undefined, resourceVersion: undefined }
     const annotations = hasCopies
       ? { [assignmentAnnotation]: storedText({ key: '0123456789abcdef', everyMs: 10_000 }) }
@@ -31,7 +34,7 @@ describe('copies / admission / eviction of Pods with volumes', () => {
     const claim = await client
       .resource(persistentVolumeClaims)
       .create(makeClaim({ volumeName: name }, { ...anew, annotations: { [bindCompleted]: 'yes' } }))
-    const claimRef = { namespace: 'default', name, uid: claim.metadata.uid }
+    const claimRef = { namespace: 'default', name, uid: claimUid || claim.metadata.uid }
     await client
       .resource(persistentVolumes)
       .create(
@@ -88,9 +91,9 @@ describe('copies / admission / eviction of Pods with volumes', () => {
   })
 
   it('waits for no move that nobody would begin: of a claim that is being deleted, or that names the volume of another', async () => {
-    for (const name of ['deleted', 'misbound']) await make(name)
+    await make('deleted')
+    await make('misbound', { claimUid: 'another' })
     await client.resource(persistentVolumeClaims).delete('deleted', 'default')
-    await client.resource(persistentVolumes).patch('misbound', undefined, { spec: { claimRef: { uid: 'another' } } })
     for (const name of ['deleted', 'misbound']) {
       await evict(name)
       equal(await request(name), undefined, name)
