@@ -93,6 +93,11 @@ export const moreAreas: readonly Area[] = [
   },
   { name: 'pins', sources: ['node/backup/restoring/pins.ts'], tests: ['test/node/backup/restoring/pins.test.ts'] },
   { name: 'restarts', sources: ['node/programs/model/restarts.ts'], tests: ['test/node/programs/restarts.test.ts'] },
+  {
+    name: 'outer-names',
+    sources: ['node/network/dns/outer-names.ts'],
+    tests: ['test/node/network/dns/outer-names.test.ts'],
+  },
   { name: 'risks', sources: ['node/objects/team/risks.ts'], tests: ['test/node/objects/team/risks.test.ts'] },
   {
     name: 'forks',

@@ -20,7 +20,9 @@ const objects = {
   services: [{ metadata: { name: 'web', namespace: 'default' }, spec: { type: 'LoadBalancer' }, status: { loadBalancer: { ingress: addresses.map((ip) => ({ ip })) } } }],
   nodes: [{ metadata: { name: 'self' }, status: { addresses: [{ type: 'InternalIP', address: '192.0.2.1' }] } }],
 }
-const informers = { of: ({ resource }) => ({ cache: { list: () => objects[resource] ?? [], get: () => undefined, byIndex: () => [] }, addIndex() {}, onChange: () => () => {} }), whenSynced: async () => {} }
+const cacheOf = (all = []) => ({ list: () => all, get: () => undefined, byIndex: () => all })
+const informerOf = ({ resource }) => ({ cache: cacheOf(objects[resource]), addIndex() {}, onChange: () => () => {} })
+const informers = { of: informerOf, whenSynced: async () => {} }
 const members = []
 let tick
 const clock = { after: (_, run) => { tick = run; return { cancel() {} } }, bootMs: () => 0 }
