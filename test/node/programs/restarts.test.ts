@@ -2,9 +2,12 @@
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import fc from 'fast-check'
 import { silentLogger } from '../../../node/base/logger.ts'
+import { fewMachines } from '../../../node/base/many.ts'
 import type { Node } from '../../../node/objects/generated/core-v1.ts'
 import {
+  type Own,
   patienceMs,
+  planRestart,
   type Restart,
   restartAnnotation,
   restartFindings,
@@ -21,7 +24,12 @@ const lookMs = 2_000
 
 const nodeSaying = (name: string, text: string | undefined, ready = 'True'): Node => ({
   metadata: { name, annotations: text === undefined ? {} : { [restartAnnotation]: text } },
-  status: { conditions: [{ type: 'Ready', status: ready }] },
+  status: {
+    conditions: [
+      { type: 'MemoryPressure', status: 'False' },
+      { type: 'Ready', status: ready },
+    ],
+  },
 })
 
 class Machine implements Programs {
@@ -232,5 +240,47 @@ describe('programs / restarts', () => {
     const isPlain = (text: string): boolean => !/\p{C}/u.test(restartOf(nodeSaying('a', text))?.reason ?? '')
     fc.assert(fc.property(texts, isPlain), { seed: 91 })
     equal(restartOf(nodeSaying('a', '{"stage":"later","sinceMs":1}')), undefined)
+    equal(restartOf(nodeSaying('a', '{"stage":"held","sinceMs":"1"}')), undefined)
   })
+})
+
+describe('programs / restarts / the next step of node m', () => {
+  const waiting: Restart = { program: 'containerd', version: '2.1.9', stage: 'waiting', sinceMs: 1, reason: '' }
+  const claim: Restart = { ...waiting, stage: 'restarting' }
+  const failed: Restart = { ...waiting, stage: 'failed' }
+  const held: Restart = { ...waiting, stage: 'held' }
+  const on = (name: string, said: Restart, ready?: string): Node => nodeSaying(name, JSON.stringify(said), ready)
+  const idle = (count: number): Node[] => Array.from({ length: count }, (_, at) => nodeSaying(`n${at}`, undefined))
+  const late = { waitedMs: patienceMs }
+  const urgent = { isUrgent: true, waitedMs: unheardMs }
+
+  /** Unless told otherwise, it has just begun to wait, and its Node has what it said. */
+  type Situation = Partial<Own> & { readonly stored?: Restart }
+  const cases: readonly (readonly [title: string, own: Situation, others: readonly Node[], step: string])[] = [
+    ['ignores the failure of another program', {}, [on('a', { ...failed, program: 'crun' })], 'restarting'],
+    ['ignores the failure of another version', {}, [on('a', { ...failed, version: '2.1.8' })], 'restarting'],
+    ['is held by a node lost in its restart', {}, [on('a', claim, 'Unknown')], 'held'],
+    ['passes a node lost while it waited', {}, [on('a', waiting, 'Unknown')], 'restarting'],
+    ['waits for a claim, however long', late, [on('a', claim)], 'waiting'],
+    ['loses patience with the claim of a guest', late, [on('guest', claim)], 'restarting'],
+    ['queues behind an earlier name', {}, [on('a', waiting)], 'waiting'],
+    ['does not queue behind a held node', {}, [on('a', held)], 'restarting'],
+    ['loses patience with the queue', late, [on('a', waiting)], 'restarting'],
+    ['does not claim before it is heard', { stored: held }, [], 'waiting'],
+    ['does not act on an older claim', { said: claim, stored: { ...claim, sinceMs: 0 } }, [], 'restarting'],
+    ['gives way to an earlier name', { said: claim }, [on('a', claim)], 'waiting'],
+    ['keeps its claim against a later name', { said: claim }, [on('z', claim)], 'restarting'],
+    ['goes ahead if urgent and unheard', { ...urgent, stored: held }, [], 'restart'],
+    ['keeps to the turns if urgent and heard', { ...urgent, said: claim }, [on('a', claim)], 'waiting'],
+    ['goes alone among few machines', {}, [on('a', claim), ...idle(fewMachines - 2)], 'waiting'],
+    ['shares the turn among more', {}, [on('a', claim), ...idle(fewMachines - 1)], 'restarting'],
+  ]
+  for (const [title, { said = waiting, stored = said, ...rest }, others, expected] of cases) {
+    it(title, () => {
+      const own = { name: 'm', program: said.program, version: said.version, said, isUrgent: false, waitedMs: 0 }
+      const cluster = { nodes: [...others, on('m', stored)], isTrusted: (name: string) => name !== 'guest' }
+      const step = planRestart({ ...own, ...rest }, cluster)
+      equal(step === 'restart' ? step : step.stage, expected)
+    })
+  }
 })

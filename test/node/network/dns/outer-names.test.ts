@@ -10,6 +10,7 @@ import { Informers } from '../../../../node/client/informers.ts'
 import { configMaps } from '../../../../node/client/resource-types.ts'
 import { lookupBackend, useClusterDns } from '../../../../node/ingress/proxy/resolving.ts'
 import { FollowedZone } from '../../../../node/network/dns/followed-zone.ts'
+import { hostsOfNode, OuterNames } from '../../../../node/network/dns/outer-names.ts'
 import { DnsServer } from '../../../../node/network/dns/server.ts'
 import { codeMask } from '../../../../node/network/dns/upstreams.ts'
 import { ZoneCopy } from '../../../../node/network/dns/zone-copy.ts'
@@ -134,5 +135,36 @@ describe('network / dns / outer names', () => {
       [await lookUp('tv.LAN'), await lookUp('tv.closed.lan'), await lookUp('plan')],
       [['192.0.2.8'], 'failed', 'failed'],
     )
+  })
+})
+
+describe('network / dns / outer names, without a server', () => {
+  it('a node has only its InternalIPs', () => {
+    const addresses = [
+      { type: 'ExternalIP', address: '192.0.2.2' },
+      { type: 'InternalIP', address: '192.0.2.1' },
+    ]
+    deepEqual(hostsOfNode({ metadata: { name: 'a' }, status: { addresses } }), [{ name: 'a', address: '192.0.2.1' }])
+  })
+
+  it('only a PTR query for a reverse name gets a pointer', () => {
+    const names = new OuterNames([{ name: 'a', address: '192.0.2.1' }], { hosts: [], forwarders: new Map() })
+    for (const [type, name, kind] of [
+      ['PTR', '1.2.0.192.in-addr.arpa', 'found'],
+      ['TXT', '1.2.0.192.in-addr.arpa', undefined],
+      ['PTR', '1.2.0.192.example.test', undefined],
+    ] as const) {
+      deepEqual(names.answer({ name, type })?.kind, kind, `${type} ${name}`)
+    }
+  })
+
+  it('the root zone takes every name, except those of a zone that is left to the node', () => {
+    const servers = [{ address: '192.0.2.53', port: 53 }]
+    const forwarders = new Map<string, typeof servers | 'node'>([
+      ['', servers],
+      ['lan', 'node'],
+    ])
+    const names = new OuterNames([], { hosts: [], forwarders })
+    deepEqual([names.serversFor('example.test'), names.serversFor('tv.lan')], [servers, undefined])
   })
 })
