@@ -8,7 +8,10 @@ describe('cli / verbs / bench', () => {
     const command = new TestCommand()
     const { status, err } = await command.run('bench', 'figures')
     equal(status, 2)
-    deepEqual(err[0], 'shoal: figures: expected one of api, backup, catchup, deploy, failover, heal, idle, ingress, kubernetes, memory, mirrors, notify, pods, power-cuts, pressure, proxy, reads, scale, sim, size, soak, start, tunnel, uptime, volumes, writes, year')
+    const names =
+      'api, backup, catchup, containers, deploy, failover, heal, idle, ingress, kubernetes, memory, mirrors, notify, ' +
+      'pods, power-cuts, pressure, proxy, reads, scale, sim, size, soak, start, tunnel, uptime, volumes, writes, year'
+    deepEqual(err[0], `shoal: figures: expected one of ${names}`)
     await command.end()
   })
 
