@@ -18,6 +18,7 @@ import { rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { runtimeError } from '../../../../../node/kubelet/errors.ts'
+import { failureCode } from '../../../../../node/platform/failures.ts'
 import type { InstantWish } from '../../../../../node/kubelet/volumes/instant/types.ts'
 import { removeFolder } from '../../../../../node/kubelet/volumes/mount-table.ts'
 import type { Node } from '../../../../../node/objects/generated/core-v1.ts'
@@ -49,10 +50,16 @@ describe('kubelet / volumes / instant / instants', () => {
   })
   const seen = <T>(look: (instant: string) => T, wish: InstantWish = { isRepeated: true }): Promise<T> =>
     bench.instants.use('v', wish, (instant) => Promise.resolve(look(instant.folder)))
-  const kept = (): readonly string[] =>
-    readdirSync(join(bench.volumesDirectory, '.instants'), { recursive: true, encoding: 'utf8' }).filter((path) =>
-      path.includes('/'),
-    )
+  function kept(): readonly string[] {
+    const root = join(bench.volumesDirectory, '.instants')
+    try {
+      return readdirSync(root, { recursive: true, encoding: 'utf8' }).filter((path) => path.includes('/'))
+    } catch (error) {
+      // A sweep has removed a folder during the listing.
+      if (failureCode(error) === 'ENOENT' && existsSync(root)) return kept()
+      throw error
+    }
+  }
 
   it('are of one instant while a Pod writes, also one that a new daemon knows only by its claim', async () => {
     await bench.run('writer', 'v', writer)
