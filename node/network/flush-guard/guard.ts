@@ -5,10 +5,9 @@ import type { Logger } from '../../base/logger.ts'
 import { NetlinkSocket } from '../../platform/kernel/netlink-socket.ts'
 import { listTable } from '../nft.ts'
 import { bridgeTable } from '../overlay/bridged.ts'
+import { netfilterProtocol } from '../tables/monitor.ts'
 import { creation, type OwnedTable } from './messages.ts'
 import { bridgeGuard, type GuardedPods, routerGuard } from './rules.ts'
-
-const netfilterProtocol = 12
 
 /** Turns a flush of the ruleset into a short delay for Pods' connections. It needs Linux 5.13. */
 export class FlushGuard {

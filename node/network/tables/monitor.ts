@@ -4,7 +4,8 @@ import { type NotificationDeps, type Subject, subscribe } from '../kernel/notifi
 import { hasLegacyFilter } from './legacy.ts'
 import { ownTransactions } from './own-transactions.ts'
 
-const netfilterProtocol = 12
+/** NETLINK_NETFILTER. */
+export const netfilterProtocol = 12
 const nftablesGroup = 7
 /** The upper byte of a type names the subsystem. */
 const typeBits = 0xff
