@@ -117,8 +117,11 @@ const protecting = [
 ]
 
 /** These have such words, and tune what another annotation turns on. */
-const tuning =
-  /^(auth-(cache|keepalive|signin|method|response|request|always|secret-type|tls-(?!secret))|modsecurity-transaction)|realm$/
+const tuning = [
+  /^auth-(cache|keepalive|signin|method|response|request|always|secret-type|tls-(?!secret))/,
+  /^modsecurity-transaction/,
+  /realm$/,
+]
 
 const switchedOff = /^(|false|off|none)$/i
 
@@ -139,7 +142,8 @@ export const isForProxies = (key: string): boolean => isOf(proxyDomains, key)
 /** Whether an annotation of a proxy may limit who can reach something. */
 export function mayProtect(key: string, value: string): boolean {
   const name = nameOf(key)
-  return protecting.some((words) => words.test(name)) && !tuning.test(name) && !switchedOff.test(value)
+  const fits = (words: RegExp): boolean => words.test(name)
+  return protecting.some(fits) && !tuning.some(fits) && !switchedOff.test(value)
 }
 
 /** An object of any kind. */
