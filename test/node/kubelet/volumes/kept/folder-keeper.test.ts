@@ -89,6 +89,7 @@ describe('kubelet / volumes / kept / folder keeper', () => {
     await keeper.stop()
     execFileSync('umount', [folder])
     rmSync(folder, { recursive: true })
+    rmSync(`${folder}-seen`, { recursive: true, force: true })
   })
 
   it('lists a folder before its volume is let go of, and a later daemon knows it too', async () => {
