@@ -10,7 +10,7 @@ import { joinAnew } from '../../../../node/peer/joining/join-anew.ts'
 import { joinCluster } from '../../../../node/peer/joining/join.ts'
 import { initCluster } from '../../../../node/peer/joining/new-cluster.ts'
 import { changeTrust } from '../../../../node/peer/joining/trust-change.ts'
-import { dataKeyKeyOf } from '../../../../node/peer/records.ts'
+import { dataKeyKeyOf, readPeers } from '../../../../node/peer/records.ts'
 import { agreedLevel } from '../../../../node/peer/writes/feature-levels.ts'
 import { systemClock } from '../../../../node/platform/clock.ts'
 import { guestLevel } from '../../../../protocol/base/levels.ts'
@@ -42,6 +42,8 @@ describe('peer / joining / guests', function () {
     await cluster.join('bee', 'ant')
     await cluster.join('wit', 'ant', 'witness')
     await eventually('the level', () => agreedLevel(ant.store) >= guestLevel)
+    // A peer has its addresses agreed some time after its start, and no invitation names it before that.
+    await eventually('all addresses', () => readPeers(ant.store).every(({ addresses }) => addresses.length > 0))
     const text = await cluster.invite('ant', { ...oneDay, role: 'guest' })
     deepStrictEqual(
       parseInvitation(text)
