@@ -58,9 +58,10 @@ function figuresOf(name: string, turns: readonly Turn<Timing>[]): readonly Figur
     return [shown(`${name}, ${what}`, ours, 's'), shown(`${name}, ${what}: Compose`, baseline, 's')]
   }
   const failed = (side: keyof Turn<Timing>): number => turns.reduce((sum, turn) => sum + turn[side].failedRequests, 0)
+  const limits = { limit: { atMost: 2 }, goal: { atMost: 1.5 } }
   const waits = turns.map(({ ours, baseline }) => ({ ours: ours.served, baseline: baseline.returned }))
   return [
-    ...compared({ name: `${name}, served`, unit: 's', baseline: 'compose up --wait', limit: { atMost: 2 } }, waits),
+    ...compared({ name: `${name}, served`, unit: 's', baseline: 'compose up --wait', ...limits }, waits),
     ...bothSides('only the new version is served', ({ switched }) => switched),
     ...bothSides('the command returns', ({ returned }) => returned),
     count(`${name}, failed requests`, failed('ours'), '', { atMost: 0 }),

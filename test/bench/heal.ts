@@ -14,7 +14,7 @@ import { rootless } from '../support/clusters/cluster.ts'
 import { lastingFaults, slowDisk } from '../support/lasting/faults.ts'
 import { BenchCluster, describeLoad, isServing, secondsUntil, webPods } from './cluster.ts'
 import { describeKnocks, type Knocks, Knocking, webDoors } from './doors.ts'
-import { answer, type BenchOptions, benchOptions, count, type Figure, timerSpread } from './figures.ts'
+import { answer, type BenchOptions, benchOptions, count, type Figure, timerSpread, withGoal } from './figures.ts'
 import { measureEtcd } from './parts/heal/etcd-slow-disk.ts'
 import { measureLasting } from './parts/heal/lasting.ts'
 import { leadsTo, RulesInForce } from './rules-in-force.ts'
@@ -25,6 +25,8 @@ const bounds = {
   suspectedKilled: 0.5, deadKilled: 4, replacedKilled: 8, writesKilled: 2,
   suspectedSilent: 1.5, deadSilent: 4.5, replacedSilent: 12, writesSilent: 3.5,
 } as const
+/** Evictions should come no later than the death. */
+const goals = { deadKilled: 3, deadSilent: 3.5 } as const
 
 const replicas = 3
 /** Through all doors together. */
@@ -250,16 +252,19 @@ async function measure(patient: Patient, kills: Kills, rounds: number, say: Say)
   }
   await patient.untilHealthy()
   const of = (samples: readonly Healing[], row: Exclude<keyof Healing, 'knocks'>): readonly number[] => samples.map((sample) => sample[row])
+  const evicted = (what: string, samples: readonly Healing[], key: keyof typeof goals): readonly Figure[] =>
+    timerSpread(`${what}: Pods evicted`, of(samples, 'dead'), 's', bounds[key])
+      .map((figure) => withGoal(figure, { atMost: goals[key] }))
   const failing = (what: string, samples: readonly { readonly knocks: ReadonlyMap<string, Knocks> }[], atMost: number): readonly Figure[] => doorKinds.flatMap((kind) =>
     timerSpread(`${what}: requests fail through ${kind}`, samples.map(({ knocks }) => knocks.get(kind)?.lastFailureSeconds ?? Number.NaN), 's', kind === 'the shared address' ? sharedAddressSeconds : atMost))
   return [
     ...timerSpread('daemon crashed: out of every proxy', crashed.map((one) => one.suspected), 's', bounds.suspectedKilled),
     count('daemon crashed: rounds in which its Pods did not run on', crashed.filter((one) => one.disturbed).length, 'n', { atMost: 0 }),
     ...timerSpread('machine killed: out of every proxy', of(killed, 'suspected'), 's', bounds.suspectedKilled),
-    ...timerSpread('machine killed: Pods evicted', of(killed, 'dead'), 's', bounds.deadKilled),
+    ...evicted('machine killed', killed, 'deadKilled'),
     ...timerSpread('machine killed: replacements Ready', of(killed, 'replaced'), 's', bounds.replacedKilled),
     ...timerSpread('link down: out of every proxy', of(silent, 'suspected'), 's', bounds.suspectedSilent),
-    ...timerSpread('link down: Pods evicted', of(silent, 'dead'), 's', bounds.deadSilent),
+    ...evicted('link down', silent, 'deadSilent'),
     ...timerSpread('link down: replacements Ready', of(silent, 'replaced'), 's', bounds.replacedSilent),
     count('peers declared dead that lived', wronged, 'n', { atMost: 0 }),
     ...timerSpread('leader killed: writes again', of(killed, 'writes'), 's', bounds.writesKilled),

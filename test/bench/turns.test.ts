@@ -1,5 +1,6 @@
 // Measuring in turns, and the figures that follow from it: ratios, and the bounds of `bench api` and `bench idle`.
 import { deepEqual, equal } from 'node:assert/strict'
+import { required } from '../../protocol/base/assert.ts'
 import { type Figure, missed } from './figures.ts'
 import { type IdleCost, idleFigures } from './idle.ts'
 import { figuresOfRow } from './parts/api-bounds.ts'
@@ -74,6 +75,14 @@ describe('bench / api / bounds', () => {
     equal(figuresOfRow(row, 'plain', 'a plain server').some(missed), false)
   })
 
+  it('gives a ratio its goal, which fails no run', () => {
+    const row = { key: 'watch1000', name: 'watch', unit: 'ms', turns: [{ ours: 3, baseline: 2 }] } as const
+    const figures = figuresOfRow(row, 'kubernetes', 'K')
+    deepEqual(figures.at(-1)?.goal, { atMost: 1, isMet: false })
+    equal(figures.some(missed), false)
+    equal(figuresOfRow(row, 'plain', 'P').at(-1)?.goal, undefined)
+  })
+
   it("counts Shoal's memory, and only shows that of the baseline", () => {
     const row = { key: 'memory', name: 'resident', unit: 'MiB', turns: [{ ours: 300, baseline: 900 }] } as const
     deepEqual(brief(figuresOfRow(row, 'kubernetes', 'K')), [
@@ -101,5 +110,20 @@ describe('bench / idle / figures', () => {
   it('judges the processor time of each of three peers, and the mean of more', () => {
     deepEqual(ratios(idleFigures(peers(0.5, 0.5, 1), 5)), [1, 1, 2])
     deepEqual(ratios(idleFigures(peers(0.5, 0.5, 0.5, 2.5), 5)), [2])
+  })
+
+  it('lets only the leader of many peers miss the goal for traffic', () => {
+    const sending = (count: number, leader: string): readonly Figure[] => {
+      const [first, ...others] = peers(...Array.from({ length: count }, () => 0.5))
+      return idleFigures([{ ...required(first, 'a peer'), sentKilobytesPerSecond: 18 }, ...others], 5, leader)
+    }
+    deepEqual(
+      [sending(24, 'peer-0'), sending(24, 'peer-1'), sending(3, 'peer-0')].map((figures) => figures.some(missed)),
+      [false, true, true],
+    )
+    deepEqual(
+      sending(24, 'peer-0').flatMap(({ goal }) => goal ?? []),
+      [{ atMost: 1.5, isMet: false }],
+    )
   })
 })

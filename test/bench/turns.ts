@@ -1,7 +1,7 @@
 // Measuring in turns: Shoal and a baseline (a rival, or the raw cost of the same work) alternate, so that both meet the
 // machine at the same speed, and the ratio of each round says the same on any machine. It does not know what is
 // measured.
-import { type Figure, type Limit, median, ratio, shown } from './figures.ts'
+import { type Figure, type Limit, median, ratio, shown, withGoal } from './figures.ts'
 
 /** What the two sides gave in one round. */
 export interface Turn<Sample> {
@@ -55,17 +55,19 @@ export interface Comparison {
   /** The baseline's name. */
   readonly baseline: string
   readonly limit: Limit
+  readonly goal?: Limit | undefined
 }
 
 /** Three figures: Shoal's and the baseline's, both without a bound, and their ratio with one. */
 export function compared(
-  { name, unit, baseline, limit }: Comparison,
+  { name, unit, baseline, limit, goal }: Comparison,
   turns: readonly Turn<number>[],
 ): readonly Figure[] {
   const middle = medians(turns)
+  const times = ratio(`${name}: ratio to ${baseline}`, medianRatio(turns), limit)
   return [
     shown(name, middle.ours, unit),
     shown(`${name}: ${baseline}`, middle.baseline, unit),
-    ratio(`${name}: ratio to ${baseline}`, medianRatio(turns), limit),
+    goal === undefined ? times : withGoal(times, goal),
   ]
 }

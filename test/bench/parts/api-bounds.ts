@@ -25,6 +25,8 @@ const ratios: Readonly<Record<RatioKey, Readonly<Record<Baseline, Limit>>>> = {
   deletion: { kubernetes: { atMost: 0.05 }, plain: { atMost: 25 } },
 }
 
+const goals: Partial<Record<RatioKey, Partial<Record<Baseline, Limit>>>> = { watch1000: { kubernetes: { atMost: 1 } } }
+
 /** The figures of one row; `baselineName` is what people read. */
 export function figuresOfRow(
   { key, name, unit, turns }: Row,
@@ -32,7 +34,10 @@ export function figuresOfRow(
   baselineName: string,
 ): readonly Figure[] {
   if (key !== undefined && key !== 'memory')
-    return compared({ name, unit, baseline: baselineName, limit: ratios[key][baseline] }, turns)
+    return compared(
+      { name, unit, baseline: baselineName, limit: ratios[key][baseline], goal: goals[key]?.[baseline] },
+      turns,
+    )
   const middle = medians(turns)
   const ours =
     key === 'memory' ? count(name, middle.ours, unit, { atMost: residentMiB }) : shown(name, middle.ours, unit)
