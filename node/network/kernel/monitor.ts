@@ -3,6 +3,9 @@
 // Sources: rtnetlink(7); linux/rtnetlink.h.
 import { headerBytes, type NotificationDeps, type Subject, subscribe } from './notifications.ts'
 
+/** NETLINK_ROUTE. */
+export const routingProtocol = 0
+
 const groups = {
   link: 1,
   ipv4Address: 5,
@@ -53,7 +56,13 @@ function isRelevant(type: number, message: Buffer): boolean {
 }
 
 /** A repair is a change too. The long pause bounds the cost of one that fails, or that another program undoes. */
-const subject: Subject = { name: 'routes', protocol: 0, groups: Object.values(groups), busyPauseMs: 5_000, isRelevant }
+const subject: Subject = {
+  name: 'routes',
+  protocol: routingProtocol,
+  groups: Object.values(groups),
+  busyPauseMs: 5_000,
+  isRelevant,
+}
 
 /** Calls `check` at such a change, and slowly besides. Returns a function that unsubscribes. */
 export const onNetworkChange = (deps: NotificationDeps, check: () => void): (() => void) =>

@@ -3,11 +3,12 @@
 import { type Clock, every } from '../../base/clock.ts'
 import { CoalescedRun } from '../../base/coalesced-run.ts'
 import type { Logger } from '../../base/logger.ts'
-import { interfacesNow } from '../../platform/kernel/interfaces.ts'
+import { followInterfaces, interfacesNow } from '../../platform/kernel/interfaces.ts'
+import { NetlinkSocket } from '../../platform/kernel/netlink-socket.ts'
 import { raise } from '../conntrack.ts'
 import { ip } from '../iproute.ts'
 import { retryDelayMs, rulesCheckEveryMs } from '../limits.ts'
-import { onNetworkChange } from './monitor.ts'
+import { onNetworkChange, routingProtocol } from './monitor.ts'
 import { enableMtuProbing } from './mtu-probing.ts'
 import { keepRoutingRules, type RuledNetworks } from './routes.ts'
 import { restoreSettings } from './settings.ts'
@@ -49,8 +50,10 @@ export function keepKernel(deps: { readonly clock: Clock; readonly logger: Logge
   // The kernel announces few of the settings.
   const timer = every(clock, rulesCheckEveryMs, () => settings.changed())
   const unsubscribe = onNetworkChange(deps, reconcile)
+  const unfollow = followInterfaces(new NetlinkSocket(routingProtocol))
   reconcile()
   return () => {
+    unfollow()
     timer.cancel()
     unsubscribe()
     void settings.stop()

@@ -2,8 +2,9 @@
 // of all network configuration, which it keeps for seconds while the networks of many Pods are removed, and the thread
 // that asks stands still. The files that are read here need no lock: they tell whether an address has come or gone, and
 // only then does this thread wait for the kernel. Whether a cable is in they do not tell, so now and then another
-// process asks.
+// process asks. Where the kernel's notifications are followed, the files are read only after one, and slowly besides.
 import os, { networkInterfaces } from 'node:os'
+import type { NetlinkSocket } from './netlink-socket.ts'
 import { kernelTable } from './table.ts'
 import { runCommand } from '../processes.ts'
 
@@ -38,18 +39,48 @@ const ownRoute = /^(\S+\t(?:\w+\t0{8}|0{8}\t\w+))\t/gm
  */
 const ownIpv6 = /^([\da-f]{32} \S+ \S+) (?!20)\S+ \S+ +(\S+)$/gm
 
-/** The tables are read every second and seldom change. */
+/** Those of rtnetlink(7) for links, IPv4 addresses and routes, IPv6 addresses, and next hops. */
+const notifiedGroups = [1, 5, 7, 9, 32]
+/** The kernel announces some changes before its tables show them, so they are read for this long after that. */
+const settleMs = 2_000
+
+/** The tables seldom change. */
 let lastParsed = { ipv4: '', routes: '', ipv6: '', seen: '' }
+let parsedMs = Number.NEGATIVE_INFINITY
+let notifications: NetlinkSocket | undefined
+let settledMs = 0
+
+/**
+ * From now on this thread reads the tables only when `socket`, a new one of the routing protocol, tells of a change. If
+ * the kernel refuses that, they are read at each question. Returns the function that ends it and closes the socket.
+ */
+export function followInterfaces(socket: NetlinkSocket): () => void {
+  notifications = socket.join(notifiedGroups) ? socket : undefined
+  settledMs = performance.now() + settleMs
+  return () => {
+    if (notifications === socket) notifications = undefined
+    socket.close()
+  }
+}
+
+function mayHaveChanged(nowMs: number): boolean {
+  if (notifications === undefined) return true
+  if (notifications.drain()) settledMs = nowMs + settleMs
+  return parsedMs < settledMs || nowMs - parsedMs >= keptMs
+}
 
 /**
  * All addresses of this machine as one text, to be compared with an earlier one; undefined when only the kernel could
  * say.
  */
 function addressesSeen(): string | undefined {
+  const nowMs = performance.now()
+  if (!mayHaveChanged(nowMs)) return lastParsed.seen
   const ipv4 = kernelTable('/proc/net/fib_trie')
   const routes = kernelTable('/proc/net/route')
   if (ipv4 === undefined || routes === undefined) return undefined
   const ipv6 = kernelTable('/proc/net/if_inet6') ?? ''
+  parsedMs = nowMs
   if (ipv4 === lastParsed.ipv4 && routes === lastParsed.routes && ipv6 === lastParsed.ipv6) return lastParsed.seen
   const found = [...ipv4.matchAll(ownIpv4), ...routes.matchAll(ownRoute), ...ipv6.matchAll(ownIpv6)]
   lastParsed = { ipv4, routes, ipv6, seen: found.map(([, ...parts]) => parts.join(' ')).join('\n') }

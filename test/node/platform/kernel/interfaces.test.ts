@@ -21,7 +21,8 @@ function onMachine(script: string): unknown {
       `
     import { execFileSync } from 'node:child_process'
     import os, { networkInterfaces } from 'node:os'
-    import { keepInterfaces, keptInterfaces } from '${source}'
+    import { followInterfaces, keepInterfaces, keptInterfaces } from '${source}'
+    import { NetlinkSocket } from '${join(source, '../netlink-socket.ts')}'
     const ip = (words) => execFileSync('ip', words.split(' '))
     const add = (address, device = 'lan') => ip('addr add ' + address + ' dev ' + device)
     let asked = 0
@@ -106,6 +107,66 @@ describe('platform / interfaces', () => {
     `),
       [[], true],
     )
+  })
+
+  describe('with notifications', () => {
+    /** `readsAfter(ms)` moves the time, asks, and says whether the tables were read. */
+    const following = (protocol: number, script: string): unknown =>
+      onMachine(`
+      const { default: fs } = await import('node:fs')
+      const { mock } = await import('node:test')
+      const opened = mock.method(fs, 'openSync').mock
+      ;(await import('node:module')).syncBuiltinESMExports()
+      let nowMs = 0
+      mock.method(performance, 'now', () => nowMs)
+      // IPv6 would announce addresses of its own at any time.
+      for (const device of ['lan', 'cable']) ip('link set ' + device + ' addrgenmode none')
+      ip('addr add 198.51.100.7/24 dev cable')
+      const now = keptInterfaces(ask, Infinity)
+      const readsAfter = (ms) => {
+        nowMs += ms
+        opened.resetCalls()
+        now()
+        return opened.callCount() > 0
+      }
+      const unfollow = followInterfaces(new NetlinkSocket(${protocol}))
+      readsAfter(2000)
+      ${script}
+    `)
+
+    it('the tables rest, but for once a minute, and until the following ends', () => {
+      const script = `
+        const reads = [1000, 58000, 1000, 1000].map(readsAfter)
+        unfollow()
+        console.log(JSON.stringify([...reads, readsAfter(1000)]))`
+      deepEqual(following(0, script), [false, false, true, false, true])
+    })
+
+    it('the next question knows of an address, a gateway of DHCP, and a change among too many', () => {
+      const script = `
+        const isNoticed = (change) => {
+          for (const ms of [0, 2000]) readsAfter(ms)
+          const before = asked
+          change()
+          now()
+          return asked > before
+        }
+        const many = Array.from({ length: 2000 }, (_, n) => 'route add 192.0.2.0/25 dev lan table 9 metric ' + n)
+        const flood = () => execFileSync('ip', ['-batch', '-'], { input: many.join('\\n') })
+        console.log(JSON.stringify([
+          () => add('203.0.113.80/32'),
+          () => ip('route add default via 192.0.2.1 proto dhcp'),
+          () => ip('route replace default via 192.0.2.2 proto dhcp'),
+          () => [flood(), add('203.0.113.81/32')],
+          () => ip('link set lan down'),
+        ].map(isNoticed)))`
+      deepEqual(following(0, script), [true, true, true, true, true])
+    })
+
+    it('the tables are read at each question if the kernel gives no socket', () => {
+      const noProtocol = 99
+      deepEqual(following(noProtocol, 'console.log(JSON.stringify([1000, 1000].map(readsAfter)))'), [true, true])
+    })
   })
 
   it('libp2p gets the kept answer', () => {
