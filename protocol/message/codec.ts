@@ -12,7 +12,7 @@ import { anyText, count, list, named, word } from './fields.ts'
 import { packMembership, packOwnership, packSpreading, readMembership, readOwnership, readSpreading } from './gossip-fields.ts'
 import { packHistory, readHistory } from './history.ts'
 import { maxMessageBytes, maxNameLength, maxTransactionBytes } from './limits.ts'
-import { pack, packOwned, unpack } from './pack.ts'
+import { pack, packBorrowed, packOwned, unpack } from './pack.ts'
 import { packRelay, readRelay } from './relay-fields.ts'
 import { packTransaction, readTransaction } from './transaction-fields.ts'
 import { unreachable } from '../base/assert.ts'
@@ -109,6 +109,11 @@ export function decodeGossipBatch(cluster: ClusterId, frame: Uint8Array): Gossip
 /** One entry, for the log. */
 export function encodeEntry(entry: Entry): Uint8Array {
   return bounded(pack(packEntry(entry)), maxMessageBytes)
+}
+
+/** The same bytes for a caller that reads them at once: they are only valid until anything else is encoded. */
+export function borrowEncodedEntry(entry: Entry): Uint8Array {
+  return bounded(packBorrowed(packEntry(entry)), maxMessageBytes)
 }
 
 /** Throws MessageError for bytes that are no entry. */

@@ -12,12 +12,14 @@ export function pack(value: unknown): Uint8Array {
   return packr.pack(value)
 }
 
-/**
- * The same as a copy that owns its memory: handing a view to another thread copies all of the buffer behind it. What is packed
- * next is packed over it, so that large things do not take new memory each time.
- */
+/** The same without taking new memory: the result is only valid until anything else is packed, which overwrites it. */
+export function packBorrowed(value: unknown): Uint8Array {
+  return packr.pack(value, RESET_BUFFER_MODE)
+}
+
+/** The same as a copy that owns its memory: handing a view to another thread copies all of the buffer behind it. */
 export function packOwned(value: unknown): Uint8Array {
-  return new Uint8Array(packr.pack(value, RESET_BUFFER_MODE))
+  return new Uint8Array(packBorrowed(value))
 }
 
 /** Decodes what `pack` made, or anything else that keeps its rules. Bytes inside are views of `bytes`. Throws a MessageError. */

@@ -1,6 +1,8 @@
 // A batch on its way to the thread that writes it, and what was recovered on its way back: one run of bytes that can be
 // transferred. The writing thread looks at kinds and indices only; entries are encoded and decoded on this side.
-import { decodeEntry, encodeEntry, encodeHardState, encodeSnapshotMark } from '../../../protocol/message/codec.ts'
+import {
+  borrowEncodedEntry, decodeEntry, encodeHardState, encodeSnapshotMark,
+} from '../../../protocol/message/codec.ts'
 import { ByteReader, ByteWriter } from '../bytes.ts'
 import { recordType } from './record.ts'
 import type { Entry } from '../../../protocol/message/entry.ts'
@@ -29,14 +31,26 @@ export function decodeBatch(bytes: Uint8Array): BatchItem[] {
   return items
 }
 
-/** A save as a batch. The mark comes first: after a fetched snapshot the entries follow it. */
+/** A save as a batch, in memory of its own. */
+export function encodeSave(save: LogSave): Uint8Array<ArrayBuffer> {
+  return encodeBatch(itemsOf(save))
+}
+
+/** The items of a save. */
 export function batchOf(save: LogSave): BatchItem[] {
-  const items: BatchItem[] = []
+  return decodeBatch(encodeSave(save))
+}
+
+/**
+ * The mark comes first: after a fetched snapshot the entries follow it. Each payload is only valid until the next item
+ * is taken: a buffer for each entry would start full garbage collections of the peer thread's small heap.
+ */
+function* itemsOf(save: LogSave): IterableIterator<BatchItem> {
   const { compactTo, hardState, entries } = save
-  if (compactTo !== undefined) items.push({ type: recordType.mark, index: compactTo.index, payload: encodeSnapshotMark(compactTo) })
-  if (hardState !== undefined) items.push({ type: recordType.hardState, index: 0, payload: encodeHardState(hardState) })
-  for (const entry of entries) items.push({ type: recordType.entry, index: entry.index, payload: encodeEntry(entry) })
-  return items
+  if (compactTo !== undefined)
+    yield { type: recordType.mark, index: compactTo.index, payload: encodeSnapshotMark(compactTo) }
+  if (hardState !== undefined) yield { type: recordType.hardState, index: 0, payload: encodeHardState(hardState) }
+  for (const entry of entries) yield { type: recordType.entry, index: entry.index, payload: borrowEncodedEntry(entry) }
 }
 
 /** Some of the entries that were recovered, in order: where each is in memory that can be transferred. */

@@ -5,7 +5,7 @@ import { assert } from '../../../protocol/base/assert.ts'
 import { diskFull, logFailed, storeClosed } from '../errors.ts'
 import { logSegmentBytes } from '../limits.ts'
 import { logSyncHistogram } from '../metrics.ts'
-import { batchOf, encodeBatch, entriesOfPart } from './batch.ts'
+import { encodeSave, entriesOfPart } from './batch.ts'
 import type { Entry } from '../../../protocol/message/entry.ts'
 import type { Clock } from '../../base/clock.ts'
 import type { Metrics } from '../../base/metrics.ts'
@@ -80,7 +80,7 @@ class ThreadedLog implements DurableLog {
   }
 
   async append(save: LogSave): Promise<void> {
-    const batch = encodeBatch(batchOf(save))
+    const batch = encodeSave(save)
     if (batch.length === 0) return
     const sinceMs = this.#deps.clock.bootMs()
     await this.#ask({ kind: 'append', batch }, [batch.buffer])

@@ -1,7 +1,7 @@
 // What was recovered crosses to another thread in parts: all of it, in order, and none much larger than asked for.
 import assert from 'node:assert/strict'
-import { encodeEntry } from '../../../../protocol/message/codec.ts'
-import { entriesOfPart, takeParts } from '../../../../node/store/log/batch.ts'
+import { decodeEntry, encodeEntry } from '../../../../protocol/message/codec.ts'
+import { decodeBatch, encodeSave, entriesOfPart, takeParts } from '../../../../node/store/log/batch.ts'
 import { range } from '../../../contract/log.ts'
 import type { Entry } from '../../../../protocol/message/entry.ts'
 import type { StoredEntry } from '../../../../node/store/log/types.ts'
@@ -20,6 +20,18 @@ function inOneFile(entries: readonly Entry[], unusedBytes: number): StoredEntry[
 }
 
 describe('store / log / batch', () => {
+  it('keeps every entry of a save, although each is encoded in the memory of the one before', () => {
+    const entries = [10, 300_000, 2_000, 10].map((sizeBytes, at): Entry => {
+      const proposal = { peer: 'a', counter: at + 1 }
+      const command = new Uint8Array(sizeBytes).fill(at + 1)
+      return { index: at + 1, term: 1, timeMs: 1, body: { kind: 'command', proposal, command } }
+    })
+    const save = { entries, hardState: undefined, compactTo: undefined }
+    const batch = encodeSave(save)
+    encodeSave({ ...save, entries: range(5, 100) })
+    assert.deepEqual(decodeBatch(batch).map(({ payload }) => decodeEntry(payload)), entries)
+  })
+
   it('takes entries out in parts that together are all of them', () => {
     const entries = range(1, 100)
     const stored = entries.map((entry) => ({ index: entry.index, payload: new Uint8Array(encodeEntry(entry)) }))
