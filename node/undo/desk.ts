@@ -216,7 +216,6 @@ export class ChangeDesk {
     const stored = together(await statesOf(this.#deps.journal, changes, wants))
     const states = new Map(
       [...stored].map(([key, own]): [string, ObjectStates] => {
-        const since = this.#since(key, changes, all)
         return [
           key,
           {
@@ -224,7 +223,7 @@ export class ChangeDesk {
             after: this.#past(own.after, kinds),
             now: this.#now(key, kinds),
             shape: kinds.of(placeOf(key)).shape,
-            ...(since === undefined ? {} : { since }),
+            ...this.#since(key, changes, all),
           },
         ]
       }),
@@ -246,25 +245,29 @@ export class ChangeDesk {
   }
 
   /** Who has changed the object since, or something in it. */
-  #since(key: string, changes: readonly Change[], all: readonly Change[]): string | undefined {
+  #since(key: string, changes: readonly Change[], all: readonly Change[]): Pick<ObjectStates, 'since' | 'isUndone'> {
     const { group, resource, name } = placeOf(key)
     const isNamespace = group === '' && resource === 'namespaces'
     const last = changes.at(-1)
-    const later = all
+    const authored = all
       .slice(last === undefined ? 0 : all.indexOf(last) + 1)
-      .findLast(
-        (change) =>
-          change.by !== undefined &&
-          !changes.includes(change) &&
-          (change.touches(key) ||
-            (isNamespace &&
-              change.objects.some(
-                (one) => one.verb !== 'deleted' && one.verb !== 'passing' && placeOf(one.key).namespace === name,
-              ))),
-      )
-    if (later?.by === undefined) return undefined
+      .filter((change) => change.by !== undefined && !changes.includes(change))
+    const later = authored.findLast(
+      (change) =>
+        change.touches(key) ||
+        (isNamespace &&
+          change.objects.some(
+            (one) => one.verb !== 'deleted' && one.verb !== 'passing' && placeOf(one.key).namespace === name,
+          )),
+    )
+    if (later?.by === undefined) return {}
     const { by, id, lastMs } = later
-    return `${by.user} (${programOf(by)}) changed ${later.touches(key) ? 'it' : 'something in it'} at ${timestamp(lastMs)}, change ${id}`
+    const what = later.touches(key) ? 'it' : 'something in it'
+    const lastSession = authored.findLast((change) => change.touches(key))?.by?.session ?? ''
+    return {
+      since: `${by.user} (${programOf(by)}) changed ${what} at ${timestamp(lastMs)}, change ${id}`,
+      isUndone: lastSession.startsWith(sessionPrefix(changes)),
+    }
   }
 
   /** Whether an owner of one of these objects is there, by the uid that it had. */
@@ -299,8 +302,9 @@ export class ChangeDesk {
       return path
     }
     const done: UndoStep[] = []
+    const session = sessionPrefix(changes) + randomUUID()
     try {
-      await act(plan, { transport: transport(randomUUID(), user), clock, pathOf, isThere }, done)
+      await act(plan, { transport: transport(session, user), clock, pathOf, isThere }, done)
     } catch (error) {
       const all = plan.returns.length + plan.revisions.length + plan.removals.length
       throw undoBrokeOff.make(
@@ -310,6 +314,11 @@ export class ChangeDesk {
     }
     return done
   }
+}
+
+/** Begins the session of each undo of these changes, so that a repeated one knows the writes of those before it. */
+function sessionPrefix(changes: readonly Change[]): string {
+  return `undo:${changes.at(0)?.id}-${changes.at(-1)?.id}:`
 }
 
 /** An object with what went because of it: everything in a namespace, everything that it owned. */

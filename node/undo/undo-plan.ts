@@ -22,6 +22,8 @@ export interface ObjectStates {
   readonly shape: Shape
   /** Who has changed it since, or what is in it: for people. */
   readonly since?: string
+  /** An undo of the same changes has written it, and after that only the cluster has. */
+  readonly isUndone?: boolean
 }
 
 /** Something that is not taken back. */
@@ -273,7 +275,7 @@ export function planUndo(states: readonly ObjectStates[], view: UndoView, isForc
     } else if (before !== undefined) {
       // Its controller has made it again, for what is there now.
       if (objectsIn(now, 'metadata', 'ownerReferences').some((owner) => owner['controller'] === true)) continue
-      if (hasReturned(before, now)) continue
+      if (state.isUndone === true || hasReturned(before, now)) continue
       // Made again since: it is as it was, or somebody else's.
       const { revision } = revise({ ...state, after: now }, isForced)
       if (revision === undefined) continue

@@ -119,6 +119,40 @@ describe('undo / desk guards', () => {
     equal(exists('a'), true)
   })
 
+  describe('repeated after it broke off', () => {
+    const body = { metadata: { name: 'a' }, data: { revision: '2' } }
+    const edit = { method: 'PUT', path: `${maps}/a`, body } as const
+    const controller = { name: 'system:kube-controller-manager', groups: administrator.groups }
+    const lastChange = async (): Promise<string | undefined> => (await undo(false)).changes[0]?.id
+    const conflictsOf = async (id?: string) => (await undo(true, id)).conflicts.map(({ name }) => name)
+    let deletion: string | undefined
+
+    beforeEach(async () => {
+      for (const name of ['a', 'b']) await create(name)
+      for (const name of ['a', 'b']) await remove(name)
+      deletion = await lastChange()
+      await undo(true, 'configmap/a')
+    })
+
+    it('does the rest, although a controller has changed what is back', async () => {
+      await api.server.transport(controller).send(edit)
+      await create('c')
+      deepEqual([await conflictsOf(deletion), exists('b')], [[], true])
+    })
+
+    it('reports what a user has changed since', async () => {
+      await transport('edit').send(edit)
+      deepEqual(await conflictsOf(deletion), ['a'])
+    })
+
+    it('reports what the undo of another change has brought back', async () => {
+      await transport('edit').send(edit)
+      await transport('second delete').send({ method: 'DELETE', path: `${maps}/a` })
+      await undo(true)
+      deepEqual(await conflictsOf(deletion), ['a'])
+    })
+  })
+
   it('deletes no namespace into which somebody has put an object since', async () => {
     const post = (session: string, path: string) =>
       transport(session).send({ method: 'POST', path, body: { metadata: { name: 'shop' } } })

@@ -107,6 +107,7 @@ describe('undo / undo plan', () => {
     deepEqual(said(plan(states, true)), [])
     const relabelled = namespace({ ...returned, labels: { team: 'b' } })
     deepEqual(said(plan([{ before: namespace(), now: relabelled }])), ['it was made again'])
+    deepEqual(said(plan([{ before: namespace(), now: relabelled, isUndone: true }])), [])
   })
 
   it('of what somebody owned: only with its owner', () => {
