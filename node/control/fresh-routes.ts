@@ -2,7 +2,7 @@
 import type { DaemonState } from '../base/control.ts'
 import { alreadyMember, memberStarts, notAMember } from './errors.ts'
 import { type ControlRoutes } from './control-server.ts'
-import { handling, refusing, type Requests } from './handlers.ts'
+import { handling, type Requests } from './handlers.ts'
 
 export interface FreshParts {
   readonly name: string
@@ -35,6 +35,6 @@ export function freshRoutes(parts: FreshParts): ControlRoutes {
         return stateOf(parts.name, 'member')
       },
     }),
-    ...refusing(['status', 'paths', 'switchOverlay', 'kubeconfig', 'invitations', 'invite'], refusal),
+    '*': () => Promise.reject(refusal()),
   }
 }

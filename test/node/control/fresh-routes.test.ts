@@ -21,7 +21,7 @@ describe('control / fresh routes', () => {
   it('refuses a second step while one runs, and what only members know', async () => {
     await rejects(ask(routes('joining'), 'POST /init'), alreadyMember.is)
     await rejects(ask(routes('joining'), 'POST /join'), alreadyMember.is)
-    for (const route of ['GET /status', 'GET /kubeconfig', 'GET /tokens', 'POST /tokens']) {
+    for (const route of ['GET /status', 'GET /kubeconfig', 'GET /tokens', 'POST /tokens', 'POST /undo']) {
       await rejects(ask(routes('fresh'), route), notAMember.is)
       await rejects(ask(routes('joining'), route), memberStarts.is)
     }

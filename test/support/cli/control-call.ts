@@ -12,7 +12,7 @@ export interface Asked {
 
 /** What the route answers; it has to be there. */
 export function ask(routes: ControlRoutes, route: string, asked: Asked = {}): Promise<unknown> {
-  const run = routes[route]
+  const run = routes[route] ?? routes['*']
   ok(run, `no route ${route}`)
   const call: ControlCall = { argument: asked.argument ?? '', query: new URLSearchParams(asked.query), body: () => Promise.resolve(asked.body), stream: asked.stream ?? Readable.from(['archive']) }
   return run(call)
