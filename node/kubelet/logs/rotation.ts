@@ -6,7 +6,7 @@ import { ifMissing } from '../../platform/failures.ts'
 import { logFileBytes, logFilesKept } from '../limits.ts'
 import { oneByOne } from '../one-by-one.ts'
 import { podUidLabel } from '../spec/configs.ts'
-import type { Runtime } from '../runtime/types.ts'
+import type { Runtime, RuntimeContainer } from '../runtime/types.ts'
 
 export interface RotationLimits {
   readonly fileBytes: number
@@ -29,18 +29,29 @@ export async function removeLog(path: string): Promise<void> {
   for (const entry of entries) if (entry === name || entry.startsWith(`${name}.`)) await rm(join(folder, entry), { force: true })
 }
 
-/** Looks at the logs of all running containers once. Rejects with the first failure when it has seen them all. */
-export async function rotateLogs(logDirectory: string, runtime: Runtime, limits: RotationLimits = defaults): Promise<void> {
+/**
+ * Looks at the logs of all running containers once. Rejects with the first failure when it has seen them all. With a
+ * recent list in `listed`, the runtime is called only for logs that must be rotated.
+ */
+export async function rotateLogs(
+  logDirectory: string,
+  runtime: Runtime,
+  limits: RotationLimits = defaults,
+  listed?: readonly RuntimeContainer[],
+): Promise<void> {
   const folders = new Map<string, string>()
   for (const entry of await readdir(logDirectory).catch(ifMissing([]))) folders.set(entry.slice(entry.lastIndexOf('_') + 1), join(logDirectory, entry))
   if (folders.size === 0) return
-  await oneByOne(await runtime.listContainers(), async (container) => {
+  await oneByOne(listed ?? (await runtime.listContainers()), async (container) => {
     const pod = folders.get(container.labels[podUidLabel] ?? '')
     if (pod === undefined || container.state !== 'running') return
     const folder = join(pod, container.name)
     const name = `${container.attempt}.log`
     const sizeBytes = await stat(join(folder, name)).then((stats) => stats.size, ifMissing(undefined))
     if (sizeBytes !== undefined && sizeBytes <= limits.fileBytes) return
+    // A container that has ended since the list would get no new log.
+    const current = await runtime.listContainers(container.labels[podUidLabel])
+    if (!current.some(({ id, state }) => id === container.id && state === 'running')) return
     // Without a file the runtime was not told of the last rename, and writes on to the old one.
     if (sizeBytes !== undefined) await shiftLogs(folder, name, limits.filesKept)
     await runtime.reopenLog(container.id)

@@ -3,6 +3,7 @@ import { deepEqual, equal, rejects } from 'node:assert/strict'
 import { mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { mock } from 'node:test'
 import { removeLog, rotateLogs, shiftLogs } from '../../../../node/kubelet/logs/rotation.ts'
 import { FakeRuntime } from '../../../support/kubelet/fake-runtime.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
@@ -33,6 +34,21 @@ describe('kubelet / logs / rotation', () => {
     runtime.containers.set('a', makeContainer({ id: 'a', state: 'exited' }))
     await rotateLogs(folder, runtime, { fileBytes: 1, filesKept: 2 })
     deepEqual([readdirSync(logs), runtime.calls], [['0.log'], []])
+  })
+  it('by an earlier list calls the runtime only for a large log, and spares that of an ended container', async () => {
+    const runtime = new FakeRuntime(new ManualClock())
+    const lists = mock.method(runtime, 'listContainers').mock
+    const rotateAbove = (fileBytes: number): Promise<void> =>
+      rotateLogs(folder, runtime, { fileBytes, filesKept: 2 }, [makeContainer({ id: 'a' })])
+    writeFileSync(join(logs, '0.log'), 'x'.repeat(10))
+    await rotateAbove(10)
+    equal(lists.callCount(), 0)
+    runtime.containers.set('a', makeContainer({ id: 'a', state: 'exited' }))
+    await rotateAbove(1)
+    deepEqual([readdirSync(logs), runtime.calls], [['0.log'], []])
+    runtime.containers.set('a', makeContainer({ id: 'a' }))
+    await rotateAbove(1)
+    deepEqual([readdirSync(logs), runtime.calls], [['0.log.1'], ['reopenLog main']])
   })
   it('keeps a number of old ones', async () => {
     for (const text of ['1', '2', '3', '4']) {
