@@ -259,6 +259,7 @@ export async function runMachine(
       waitEndpointOut: (waited, timeoutMs) => network.waitEndpointOut(waited, timeoutMs),
       clusterRanges: [clusterCidr, services],
       preferAddress: (wanted) => network.preferAddress(wanted),
+      nextAddresses: (wanted, avoided) => network.nextAddresses(wanted, avoided),
       imageFromPeers: (image, archive, from, pulled) =>
         imageFromPeers(
           {

@@ -39,6 +39,7 @@ import { NodeAgent } from './node/agent.ts'
 import { newNode } from './node/node-status.ts'
 import { ObservedVersion } from './observed-version.ts'
 import { PodCgroups, removeGroups, timed } from './pod-cgroups.ts'
+import { AddressTurns } from './pod/address-turns.ts'
 import { Admitter } from './pod/admitter.ts'
 import { Starter } from './pod/starter.ts'
 import { identityOf, specOf } from './view.ts'
@@ -52,7 +53,6 @@ import { Allocations } from './resize/allocations.ts'
 import { readResolver } from './resolver.ts'
 import { ReviewedAccess } from './server/reviewed-access.ts'
 import { KubeletServer } from './server/server.ts'
-import { Slots } from '../base/slots.ts'
 import { StartPace } from './start-pace.ts'
 import type { Kubelet, KubeletDeps, KubeletOptions, ServerCertificates } from './types.ts'
 import { StatsCollector } from './stats/collector.ts'
@@ -106,8 +106,7 @@ class NodeKubelet implements Kubelet {
   readonly #agent: NodeAgent
   readonly #stats: StatsCollector
   readonly #starts: StartPace
-  /** Sandboxes that want an address are made one by one: the wish is for the next one. */
-  readonly #wishes = new Slots(1)
+  readonly #addressTurns: AddressTurns
   readonly #workers = new Map<string, PodWorker>()
   readonly #leftovers: Leftovers
   readonly #guard: UniqueGuard
@@ -135,6 +134,7 @@ class NodeKubelet implements Kubelet {
     this.#certificate = options.certificates?.certificate
     this.#authority = options.certificates?.ca
     this.#starts = new StartPace(deps.clock, availableParallelism())
+    this.#addressTurns = new AddressTurns({ ...deps, pace: this.#starts, workers: () => this.#workers.values() })
     this.#client = createClient(deps.transport)
     this.#version = new ObservedVersion(options.dataDirectory, deps.flushState)
     this.#recorder = createEventRecorder({ ...deps, client: this.#client, isInBurst: () => this.#starts.isCrowded }, 'kubelet', options.nodeName)
@@ -409,10 +409,8 @@ class NodeKubelet implements Kubelet {
       closedPorts: closedPortsOf(pod, this.#options.dataDirectory),
       longestBackOffMs: this.#options.maxRestartDelaySeconds * 1000,
       hostAddresses: () => this.#options.addresses,
-      startSlot: (run, addresses) => (addresses.length === 0 ? this.#starts.sandbox(run) : this.#wishes.run(() => this.#starts.sandbox(() => {
-        for (const address of addresses) this.#deps.preferAddress?.(address)
-        return run()
-      }))),
+      startSlot: (run, addresses) =>
+        specOf(pod).hostNetwork === true ? this.#starts.sandbox(run) : this.#addressTurns.sandbox(run, addresses),
       onGone: (gone) => {
         this.#workers.delete(gone)
         this.#deps.localReporter?.forget(gone)

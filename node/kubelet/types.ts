@@ -55,6 +55,11 @@ export interface KubeletDeps {
   readonly clusterRanges?: readonly string[] | undefined
   /** The next sandbox should get this address, if it is free. */
   readonly preferAddress?: (address: string) => void
+  /** Chooses the next sandbox's addresses: the `wanted` ones if they are free, else others that are not `avoided`. */
+  readonly nextAddresses?: (
+    wanted: readonly string[],
+    avoided: readonly string[],
+  ) => { readonly addresses: readonly string[]; readonly areGiven: () => boolean }
   /** Writes an archive of an image that was loaded on another peer into `file`; false when no peer that was asked has it. */
   readonly imageFromPeers?: (image: string, file: string, from?: string, pulled?: PulledImageRequest) => Promise<boolean>
   /** Where uploaded images come from. */

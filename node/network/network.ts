@@ -30,7 +30,7 @@ import { hasIpv6 } from './ipv6.ts'
 import { addDnsAddress, keepKernel } from './kernel/reconcile.ts'
 import { retryDelayMs } from './limits.ts'
 import type { OverlayBackend } from './overlay/backend.ts'
-import { bridgeName } from './overlay/cni.ts'
+import { bridgeName, type NextAddresses, nextAddresses } from './overlay/cni.ts'
 import { outsideInterface } from './overlay/outside.ts'
 import { Overlay } from './overlay/overlay.ts'
 import { VxlanBackend } from './overlay/vxlan/vxlan.ts'
@@ -297,6 +297,11 @@ export class Network implements Startable {
   /** Makes the address plugin give this address to the next Pod, if it is free and one of this machine's. */
   preferAddress(address: string): void {
     this.#overlay.preferAddress(address)
+  }
+
+  /** Chooses the next Pod's addresses: the `wanted` ones if they are free, else others that are not `avoided`. */
+  nextAddresses(wanted: readonly string[], avoided: readonly string[]): NextAddresses {
+    return nextAddresses(this.#options.ipamDirectory, this.#overlay.podCidrs(), wanted, avoided)
   }
 
   /** Resolves once the rules are those of this life of the daemon, not of its last one; or after `timeoutMs`. */

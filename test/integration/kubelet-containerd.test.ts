@@ -12,6 +12,7 @@ import { createKubelet } from '../../node/kubelet/kubelet.ts'
 import { criRuntime } from '../../node/kubelet/runtime/cri.ts'
 import type { Runtime } from '../../node/kubelet/runtime/types.ts'
 import type { Kubelet } from '../../node/kubelet/types.ts'
+import { nextAddresses, preferAddress } from '../../node/network/overlay/cni.ts'
 import type { Node, Pod, PodSpec } from '../../node/objects/generated/core-v1.ts'
 import { systemClock } from '../../node/platform/clock.ts'
 import { seededRandom } from '../../protocol/base/random.ts'
@@ -39,10 +40,14 @@ describe('integration / kubelet on containerd', function () {
   let kubelet: Kubelet
   let certificates: TestCertificates
   const api = new FakeApi()
+  const ipam = (): string => join(containerd.folder, 'ipam')
+  const podCidrs = ['10.244.9.0/24']
 
   const make = (): Kubelet => createKubelet({
     ...ordinaryMachine,
     copyWithData,
+    nextAddresses: (wanted, avoided) => nextAddresses(ipam(), podCidrs, wanted, avoided),
+    preferAddress: (address) => preferAddress(ipam(), podCidrs, address),
     lease: new HandLease(), takeover: new HandTakeover(), transport: api, volumeTransport: api, runtime, clock: systemClock(), logger: silentLogger, metrics: noMetrics, random: seededRandom(1),
     endpointsWithdrawn: () => Promise.resolve(), rulesInForce: () => Promise.resolve(), waitEndpointOut: () => Promise.resolve(true), networkReady: () => true,
   }, { ...testOptions(containerd.folder), criEndpoint: containerd.endpoint, rootless: containerd.rootless, cgroupParent: containerd.cgroup, certificates: certificates.server, listenAddress: '127.0.0.1' })
@@ -251,6 +256,27 @@ describe('integration / kubelet on containerd', function () {
     await eventually('the runtime is empty', async () => (await runtime.listSandboxes()).length === 0)
     equal(readFileSync('/proc/self/mounts', 'utf8').includes(join(containerd.folder, 'data/pods')), false)
     await eventually('their control groups are gone', () => groupsOfPods().length === 0)
+  })
+
+  it('gives Pods their addresses back after a reboot, and new Pods others', async () => {
+    const [returning, fresh] = [['old-1', 'old-2', 'old-3'], ['new-1', 'new-2']]
+    const spec = { containers: [{ name: 'main', image: 'busybox', command: ['sleep', '1000'] }] }
+    const addressesOf = (names: readonly string[], restarts: number): Promise<unknown[]> =>
+      Promise.all(names.map(async (name) => {
+        const runs = (found: Pod): boolean => found.status?.containerStatuses?.[0]?.restartCount === restarts
+        return (await until(`${name} runs`, name, (found) => isReady(found) && runs(found))).status?.podIP
+      }))
+    for (const name of returning) await create(name, spec)
+    const before = await addressesOf(returning, 0)
+    await kubelet.stop()
+    for (const { id } of await runtime.listSandboxes()) await runtime.stopSandbox(id)
+    // Left to itself, the address manager would give a new Pod this address.
+    preferAddress(ipam(), podCidrs, String(before[0]))
+    for (const name of fresh) await create(name, spec)
+    kubelet = make()
+    await kubelet.start()
+    deepEqual(await addressesOf(returning, 1), before)
+    equal(new Set([...before, ...await addressesOf(fresh, 0)]).size, 5)
   })
 
   it('says what is wrong with an archive', async () => {

@@ -1,8 +1,8 @@
 // What the CNI plug-ins are told: on which bridge Pods sit, which addresses they get, and which one comes next.
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { writeFileAtomicSync } from '../../platform/files/atomic-write.ts'
-import { addressBefore } from './ranges.ts'
+import { addressBefore, freeAddressAfter } from './ranges.ts'
 
 /** Name of the bridge on which a machine's Pods sit. */
 export const bridgeName = 'shoal0'
@@ -57,6 +57,47 @@ export function configureCni(
   writeFileAtomicSync(file, cniConfiguration(podCidrs, mtu, ipamDirectory))
 }
 
+const lastGivenFile = (folder: string, range: number): string => join(folder, `last_reserved_ip.${range}`)
+
+/** The address manager itself takes a file that it cannot read for an empty one. */
+function lastGiven(folder: string, range: number): string {
+  try {
+    return readFileSync(lastGivenFile(folder, range), 'utf8').trim()
+  } catch {
+    return ''
+  }
+}
+
+/** The addresses that were chosen for a Pod. */
+export interface NextAddresses {
+  /** One of each range that has a suitable one. */
+  readonly addresses: readonly string[]
+  /** Whether the address manager has given them out, and can be told the next ones. */
+  readonly areGiven: () => boolean
+}
+
+/** Chooses a free address of each range: a `wanted` one, or else the next that is not `avoided`. */
+export function nextAddresses(
+  ipamDirectory: string,
+  podCidrs: readonly string[],
+  wanted: readonly string[],
+  avoided: readonly string[],
+): NextAddresses {
+  const folder = join(ipamDirectory, networkName)
+  const reserved = existsSync(folder) ? readdirSync(folder) : []
+  const taken = new Set([...reserved, ...avoided])
+  const chosen = podCidrs.map(
+    (podCidr, at) =>
+      wanted.find((address) => addressBefore(address, podCidr) !== undefined && !reserved.includes(address)) ??
+      freeAddressAfter(lastGiven(folder, at), podCidr, taken),
+  )
+  return {
+    addresses: chosen.filter((address) => address !== undefined),
+    // It writes this file after the reservation, and would overwrite what it is told in between.
+    areGiven: () => chosen.every((address, at) => lastGiven(folder, at) === address),
+  }
+}
+
 /** Makes the address manager give this address next, if it is free and one of these ranges. */
 export function preferAddress(ipamDirectory: string, podCidrs: readonly string[], address: string): void {
   for (const [at, podCidr] of podCidrs.entries()) {
@@ -64,6 +105,6 @@ export function preferAddress(ipamDirectory: string, podCidrs: readonly string[]
     if (before === undefined) continue
     const folder = join(ipamDirectory, networkName)
     mkdirSync(folder, { recursive: true })
-    writeFileSync(join(folder, `last_reserved_ip.${at}`), before)
+    writeFileSync(lastGivenFile(folder, at), before)
   }
 }

@@ -37,3 +37,16 @@ export function addressBefore(address: string, podCidr: string): string | undefi
     ? undefined
     : addressText(number - 1n)
 }
+
+/** The first Pod address after `last` that is not taken. It goes round the CIDR as the address manager does. */
+export function freeAddressAfter(last: string, podCidr: string, taken: ReadonlySet<string>): string | undefined {
+  const range = addressRange(podCidr)
+  if (range === undefined) return undefined
+  const first = range.first + 2n
+  let number = addressNumber(last) ?? range.first
+  for (let tried = 0; tried <= taken.size; tried++) {
+    number = number >= first && number + 1n < range.last ? number + 1n : first
+    if (!taken.has(addressText(number))) return addressText(number)
+  }
+  return undefined
+}
