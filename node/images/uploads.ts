@@ -100,8 +100,13 @@ export class Uploads {
   }
 
   #platforms(): Platforms {
-    const said = new Set(this.#deps.nodes().map((node) => node.status?.nodeInfo?.architecture))
-    return { architectures: knownArchitectures.filter((architecture) => said.has(architecture)) }
+    const kubelets = this.#deps.nodes().flatMap(({ status }) => (status?.nodeInfo === undefined ? [] : [status]))
+    const said = new Set(kubelets.map(({ nodeInfo }) => nodeInfo?.architecture))
+    const [first = [], ...others] = kubelets.map(({ declaredFeatures = [] }) => declaredFeatures)
+    return {
+      architectures: knownArchitectures.filter((architecture) => said.has(architecture)),
+      features: first.filter((feature) => others.every((declared) => declared.includes(feature))),
+    }
   }
 
   async #offer(namespace: string, offer: Json): Promise<OfferAnswer> {

@@ -28,9 +28,9 @@ export async function comeBackWarnings(client: Client, { objects }: Conversion):
 }
 
 /** Throws SHOAL_SIDECARS_UNSUPPORTED if a node would start services without waiting for their sidecar's tunnel. */
-export async function checkSidecars(client: Client, { workloads }: Conversion): Promise<void> {
+export async function checkSidecars(client: Client, namespace: string, { workloads }: Conversion): Promise<void> {
   const services = workloads.flatMap(({ members = [] }) => members)
-  if (services.length > 0 && (await hasOlderNodes({ client }, declaredFeatures.sharedNetwork)))
+  if (services.length > 0 && (await hasOlderNodes({ client, namespace }, declaredFeatures.sharedNetwork)))
     throw sidecarsUnsupported.make({ services })
 }
 

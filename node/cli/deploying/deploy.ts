@@ -219,7 +219,7 @@ async function deployTo(run: Run, connection: Connection, draft: Conversion): Pr
   for (const warning of await comeBackWarnings(client, unbuilt)) context.err(warning)
   if (selected !== undefined && flags.host !== undefined) checkHostsStay(whole, selected, live)
   await checkHosts(connection, unbuilt)
-  await checkSidecars(client, unbuilt)
+  await checkSidecars(client, namespace, unbuilt)
   checkAnnotations(unbuilt, live)
   checkWriters(whole, unbuilt, live)
   const checksDatabases = flags.databaseCheck !== false && !isDiff

@@ -2,6 +2,8 @@
 // restart only for their sake, and all that lack them while some node would not honour them.
 import { ifOutOfReach } from '../../client/errors.ts'
 import { nodes } from '../../client/resource-types.ts'
+import { imagesPath, platformsName } from '../../images/model/upload.ts'
+import { stringsIn } from '../../objects/access.ts'
 import { networkSettingsFeature } from '../../objects/docker/network-settings.ts'
 import type { Project } from '../compose/types.ts'
 import { convert } from '../convert/convert.ts'
@@ -10,6 +12,7 @@ import { objectName } from '../convert/names.ts'
 import { byService } from '../convert/sidecars/views.ts'
 import type { ConvertOptions, Postponement } from '../convert/types.ts'
 import { serviceOf } from '../rollout/kinds.ts'
+import { asJson } from '../rollout/plan.ts'
 import type { Session } from '../rollout/session.ts'
 import { unchangedServices } from './deployed.ts'
 
@@ -18,10 +21,18 @@ type Postponed = ReadonlyMap<string, Postponement>
 const all = (services: Iterable<string>, reason: Postponement): Postponed =>
   new Map([...services].map((name) => [name, reason]))
 
-/** Whether some node does not declare the feature. False also for a user who may not list the nodes. */
-export async function hasOlderNodes({ client }: Pick<Session, 'client'>, feature: string): Promise<boolean> {
+/** Whether some node does not declare the feature. True also if the user cannot find out. */
+export async function hasOlderNodes(
+  { client, namespace }: Pick<Session, 'client' | 'namespace'>,
+  feature: string,
+): Promise<boolean> {
   const listed = await client.resource(nodes).list({}).catch(ifOutOfReach(undefined))
-  const kubelets = (listed?.items ?? []).filter(({ status }) => status?.nodeInfo !== undefined)
+  if (listed === undefined) {
+    const path = `${imagesPath(namespace)}/${platformsName}`
+    const platforms = await client.transport.send({ method: 'GET', path }).catch(ifOutOfReach(undefined))
+    return !stringsIn(asJson(platforms), 'features').includes(feature)
+  }
+  const kubelets = listed.items.filter(({ status }) => status?.nodeInfo !== undefined)
   return kubelets.some(({ status }) => status?.declaredFeatures?.includes(feature) !== true)
 }
 

@@ -18,7 +18,11 @@ export function imagesPath(namespace: string): string {
 }
 
 /** The answer at `images/platforms`. */
-export type Platforms = { readonly architectures: readonly string[] }
+export type Platforms = {
+  readonly architectures: readonly string[]
+  /** What all nodes declare, for users who may not list them. Absent up to 0.3.0. */
+  readonly features?: readonly string[]
+}
 
 /** An image without its layers; see node/objects/images/documents.ts. */
 export type Offer = { readonly name: string; readonly documents: readonly string[] }

@@ -3,10 +3,12 @@ import { deepEqual, equal, match, notEqual, rejects } from 'node:assert/strict'
 import { existsSync, readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
+import { createClient } from '../../../node/client/client.ts'
 import { ApiError, unreachableServers } from '../../../node/client/errors.ts'
 import type { Transport } from '../../../node/client/types.ts'
 import { awaitedLayers, offerAnswerMs, uploadIdleMs } from '../../../node/images/limits.ts'
 import { uploadFailed } from '../../../node/deploy/images/errors.ts'
+import { hasOlderNodes } from '../../../node/deploy/registries/postponing.ts'
 import { required } from '../../../protocol/base/assert.ts'
 import { fileOf, type PackedImage, packImage } from '../../../node/deploy/images/packing.ts'
 import { clusterArchitectures, Upload, type Uploaded } from '../../../node/deploy/images/upload.ts'
@@ -198,5 +200,27 @@ describe('images / uploads', () => {
       'amd64',
       'arm64',
     ])
+  })
+
+  describe('a user who may not list the nodes', () => {
+    const status = { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Failure' } as const
+    const forbid = () => Promise.reject(new ApiError({ ...status, reason: 'Forbidden', code: 403, message: 'no' }))
+
+    function isMissing(feature: string, sendOthers: Transport['send']): Promise<boolean> {
+      const send: Transport['send'] = (request) => (request.path === '/api/v1/nodes' ? forbid() : sendOthers(request))
+      return hasOlderNodes({ client: createClient({ ...ant(), send }), namespace: 'shop' }, feature)
+    }
+
+    it('learns whether all of them declare a feature', async () => {
+      cluster.architectures = ['amd64', 'amd64']
+      cluster.declaredFeatures = [['Old', 'New'], ['Old']]
+      equal(await isMissing('Old', (request) => ant().send(request)), false)
+      equal(await isMissing('New', (request) => ant().send(request)), true)
+    })
+
+    it('does not count on the feature after the answer of 0.3.0, or a refusal', async () => {
+      equal(await isMissing('New', () => Promise.resolve({ architectures: ['amd64'] })), true)
+      equal(await isMissing('New', forbid), true)
+    })
   })
 })

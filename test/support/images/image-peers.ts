@@ -71,7 +71,10 @@ export class ImagePeer {
       collect: (named, unusedMs) => uploaded.collect(named, unusedMs),
     }
     const nodes = () =>
-      cluster.architectures.map((architecture) => ({ metadata: {}, status: { nodeInfo: { ...noInfo, architecture } } }))
+      cluster.architectures.map((architecture, at) => ({
+        metadata: {},
+        status: { nodeInfo: { ...noInfo, architecture }, declaredFeatures: cluster.declaredFeatures[at] },
+      }))
     const state = {
       range: (prefix: string) => ({
         items: cluster.rows.filter(({ key }) => key.startsWith(prefix)),
@@ -183,6 +186,8 @@ export class ImageCluster {
   readonly listeners = new Set<() => void>()
   readonly rows: StoredValue[] = []
   architectures: readonly string[] = [ownArchitecture]
+  /** Of the nodes with those architectures. */
+  declaredFeatures: readonly (readonly string[])[] = []
   /** From one peer to another. */
   layersPassed = 0
 
