@@ -6,6 +6,8 @@ import { type Figure, ratio, shown, withGoal } from '../figures.ts'
 import { inTurns, medianRatio, medians } from '../turns.ts'
 
 const launcher = join(import.meta.dirname, '../../../shoal')
+/** The command that is measured: that of a package, such as /usr/bin/shoal, or else this clone's. */
+const measured = process.env['SHOAL_BENCH_COMMAND'] ?? launcher
 const project = 'bench-commands'
 const compose = "services: { web: { image: busybox, command: [sh, -c, 'echo up; exec sleep 9999'] } }"
 
@@ -37,10 +39,11 @@ export async function commandFigures(home: string, rounds: number): Promise<read
   await shoal('deploy', folder)
   const figures: Figure[] = []
   for (const { name, words, goal, bound } of commands) {
+    const ours = (): Promise<number> => processorMs(home, measured, name, ...words)
     // The first run keeps the compiled code.
-    await shoal(name, ...words)
+    await ours()
     const turns = await inTurns(rounds, {
-      ours: () => shoal(name, ...words),
+      ours,
       baseline: () => processorMs(home, process.execPath, '-e', '0'),
     })
     const title = `processor time of shoal ${name}`
