@@ -17,11 +17,10 @@ import { disablesIpv6 } from '../../objects/docker/network-settings.ts'
 import type { ContainerPort, Pod, Service } from '../../objects/generated/core-v1.ts'
 import { interfaceAddresses } from '../../objects/services/allowed-clients.ts'
 import { familiesOf, familyOf } from '../../objects/services/ip-families.ts'
-import { programAt, startDetached } from '../../platform/detached/program.ts'
+import { inNetworkOf, programAt, startDetached } from '../../platform/detached/program.ts'
 import { socketsOf } from '../../platform/kernel/listening-ports.ts'
 import { putBehind } from '../../platform/priority.ts'
 import { hasEnded } from '../../platform/process-table.ts'
-import { environmentWith } from '../../platform/processes.ts'
 import { edgeDirectory } from '../files.ts'
 import { ipv4Only, relayName, type RelaySettings } from './plan.ts'
 
@@ -77,12 +76,7 @@ async function missingRelay(pod: Pod, { informers, runtime }: RelayDeps): Promis
 /** Resolves with its process ID. */
 async function startRelay(settings: RelaySettings): Promise<number> {
   const relay = await programAt(new URL(import.meta.resolve('./entry.ts')), [JSON.stringify(settings)])
-  const inPod = {
-    ...relay,
-    executable: 'nsenter',
-    args: ['-t', String(settings.sandboxPid), '-n', relay.executable, ...relay.args],
-    environment: { ...relay.environment, ...environmentWith({}) },
-  }
+  const inPod = inNetworkOf(settings.sandboxPid, relay)
   const { status, stdout, stderr } = await startDetached(inPod, join(edgeDirectory, 'ipv6-relay.log'))
   if (status !== 0) throw commandFailed.make({ command: relayName, reason: stderr.trim() })
   putBehind(Number(stdout))

@@ -4,11 +4,10 @@ import { join } from 'node:path'
 import { type Clock, delay } from '../../base/clock.ts'
 import { containerConfigFailed } from '../../kubelet/errors.ts'
 import { resolverName, type ResolverSettings } from '../../objects/docker/network-settings.ts'
-import { programAt, startDetached } from '../../platform/detached/program.ts'
+import { inNetworkOf, programAt, startDetached } from '../../platform/detached/program.ts'
 import { ifMissing } from '../../platform/failures.ts'
 import { putBehind } from '../../platform/priority.ts'
 import { hasEnded } from '../../platform/process-table.ts'
-import { environmentWith } from '../../platform/processes.ts'
 
 /** After this time the container's start fails, and is tried again. */
 const startTimeoutMs = 60_000
@@ -24,12 +23,7 @@ const failed = (cause: string): Error =>
 export async function ensureResolver(settings: ResolverSettings, folder: string, clock: Clock): Promise<void> {
   if (await isAnswering(settings)) return
   const resolver = await programAt(new URL(import.meta.resolve('./entry.ts')), [JSON.stringify(settings)])
-  const inPod = {
-    ...resolver,
-    executable: 'nsenter',
-    args: ['-t', String(settings.sandboxPid), '-n', resolver.executable, ...resolver.args],
-    environment: { ...resolver.environment, ...environmentWith({}) },
-  }
+  const inPod = inNetworkOf(settings.sandboxPid, resolver)
   const errorFile = join(folder, 'resolver.log')
   await rm(errorFile, { force: true })
   const { status, stdout, stderr } = await startDetached(inPod, errorFile)

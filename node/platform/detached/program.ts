@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { buildIn } from '../build.ts'
 import { edgeFlags } from '../memory/node-flags.ts'
-import { runCommand } from '../processes.ts'
+import { environmentWith, runCommand } from '../processes.ts'
 import type { CommandResult } from '../standing-shells.ts'
 
 /** All that is needed to start a program. Two that are equal behave the same. */
@@ -34,6 +34,16 @@ export async function programAt(entry: URL, args: readonly string[]): Promise<Pr
     args: [...edgeFlags, file, ...args],
     environment: { ...Object.fromEntries(names.map((name) => [name, process.env[name]])), GLIBC_TUNABLES: tunables },
     build: `${process.version} ${sources?.id ?? file}`,
+  }
+}
+
+/** The same program in the network namespace of the process `pid`. */
+export function inNetworkOf(pid: number, program: Program): Program {
+  return {
+    ...program,
+    executable: 'nsenter',
+    args: ['-t', String(pid), '-n', program.executable, ...program.args],
+    environment: { ...program.environment, ...environmentWith({}) },
   }
 }
 
