@@ -2,6 +2,8 @@
 // of last time. At a terminal the command asks. A script gets a warning, and is stopped only before it replaces another
 // application.
 import type { Project } from '../../deploy/compose/types.ts'
+import { servicesIn } from '../../deploy/convert/selection.ts'
+import { byService } from '../../deploy/convert/sidecars/views.ts'
 import type { Conversion, ProjectObject } from '../../deploy/convert/types.ts'
 import { isSameOrigin, isSamePath, settingChanges } from '../../deploy/history/sources.ts'
 import { importLeftovers } from '../../deploy/rollout/importing.ts'
@@ -58,12 +60,12 @@ function takeoverConcern({ project, flags, draft, conversion, live, last, source
   return [{ lines: [...concern.lines, effect, ownNameAdvice], asks: namesItsHost ? 'people' : concern.asks }]
 }
 
-function servicesConcern({ conversion: { namespace, workloads, inactive }, live }: Comparison): readonly Concern[] {
+function servicesConcern({ conversion, live }: Comparison): readonly Concern[] {
   const leftovers = importLeftovers(live)
   const services = live.filter((object) => isWorkload(object) && !leftovers.includes(object))
-  const running = new Set(services.map(serviceOf))
-  const named = new Set([...workloads.map(({ name }) => name), ...inactive])
-  if (running.size === 0 || !running.isDisjointFrom(named)) return []
+  const running = new Set(services.flatMap(byService).map(serviceOf))
+  if (running.size === 0 || !running.isDisjointFrom(servicesIn(conversion))) return []
+  const { namespace } = conversion
   const line = `The cluster has a project ${namespace} with other services, which would all be removed: ${[...running].join(', ')}.`
   return [{ lines: [line, ownNameAdvice], asks: 'everybody' }]
 }

@@ -7,6 +7,12 @@ import { type Conversion, type ProjectObject, serviceLabel, type WantedBuild } f
 
 const serviceOf = ({ metadata }: ProjectObject): string | undefined => metadata.labels?.[serviceLabel]
 
+/** All services of the file, also inactive ones and those in a sidecar's Pod, as the values of `serviceLabel`. */
+export function servicesIn({ workloads, inactive }: Conversion): ReadonlySet<string> {
+  const active = workloads.flatMap(({ name, members = [] }) => [name, ...members.map(objectName)])
+  return new Set([...active, ...inactive])
+}
+
 /** The named services, the Jobs that they wait for, and those of their dependencies that are not among `live`. */
 export function withDependencies(
   { workloads }: Conversion,

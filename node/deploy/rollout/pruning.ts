@@ -1,5 +1,6 @@
 // Removes objects from a project, from the outside in: no request is sent to a Pod that ends, and no Pod outlives its
 // network policy.
+import { byService } from '../convert/sidecars/views.ts'
 import type { ProjectObject } from '../convert/types.ts'
 import { isWorkload, keyOf, pathsOf, serviceOf } from './kinds.ts'
 import { filesInUse } from './plan.ts'
@@ -13,6 +14,9 @@ import { remove } from './writing.ts'
 const isRoute = (object: ProjectObject): boolean =>
   object.kind === 'Ingress' || (object.kind === 'Service' && object.spec?.type === 'LoadBalancer')
 
+const servicesOf = (workloads: readonly ProjectObject[]): ReadonlySet<string> =>
+  new Set(workloads.flatMap(byService).map(serviceOf))
+
 /** ConfigMaps and Secrets that are still needed stay. Tells which services go. */
 export async function prune(session: Session, objects: readonly ProjectObject[]): Promise<void> {
   if (objects.length === 0) return
@@ -22,7 +26,7 @@ export async function prune(session: Session, objects: readonly ProjectObject[])
   const workloads = objects.filter(isWorkload)
   const leaving = new Set(workloads.map(keyOf))
   const staying = (await readRunning(session)).workloads.filter((object) => !leaving.has(keyOf(object)))
-  const gone = new Set(workloads.map(serviceOf)).difference(new Set(staying.map(serviceOf)))
+  const gone = servicesOf(workloads).difference(servicesOf(staying))
   if (gone.size > 0) session.say(`removing ${[...gone].join(', ')}`)
   await remove(session, routes)
   await remove(session, workloads)

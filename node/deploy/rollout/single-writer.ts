@@ -3,6 +3,7 @@
 import { ifOutOfReach } from '../../client/errors.ts'
 import { isPodTerminal } from '../../objects/pods/lifecycle.ts'
 import { serveSameDatabase, writeSameFiles, writesDatabase } from '../../objects/volumes/writers.ts'
+import { servicesIn } from '../convert/selection.ts'
 import type { Conversion, ProjectObject } from '../convert/types.ts'
 import { filesTaken, objectStays } from './errors.ts'
 import { keyOf, serviceOf } from './kinds.ts'
@@ -40,8 +41,8 @@ function refuseNewPairs(
 export function checkWriters(whole: Conversion, selected: Conversion, live: readonly ProjectObject[]): void {
   const untouched = live.filter((object) => selected.inactive.includes(serviceOf(object)))
   refuseNewPairs(selected.objects, [...selected.objects, ...untouched], live, serveSameDatabase)
-  const inFile = [...whole.workloads.map(({ name }) => name), ...whole.inactive]
-  const renamed = untouched.filter((object) => !inFile.includes(serviceOf(object)))
+  const inFile = servicesIn(whole)
+  const renamed = untouched.filter((object) => !inFile.has(serviceOf(object)))
   refuseNewPairs(selected.objects, renamed, live, writeSameFiles)
 }
 

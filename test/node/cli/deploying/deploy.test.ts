@@ -240,6 +240,18 @@ describe('cli / deploying / deploy', function () {
     )
   })
 
+  it("does not take a service for removed that moves into a sidecar's network, or out of it", async () => {
+    const alone = 'services: { app: { image: one } }'
+    const behindSidecar = 'services: { app: { image: one, network_mode: "service:vpn" }, vpn: { image: two } }'
+    const removals = []
+    for (const text of [alone, behindSidecar, alone]) {
+      const { status, err } = await shoal('deploy', '-f', bench.write('compose.yaml', text))
+      equal(status, 0, err)
+      removals.push(err.match(/removing .*/g))
+    }
+    deepEqual(removals, [null, null, ['removing vpn']])
+  })
+
   it('prints YAML from repeated flags, of which kubectl reads every value as it was meant', async () => {
     const values = ['no', 'on', 'y', '010', '0o7', '1_000', '22:22', '1e3', '~', '2026-01-01', '<<', 'a\r\nb\n', ' #']
     const environment = Object.fromEntries(values.map((value, at) => [`V${String(at).padStart(2, '0')}`, value]))
