@@ -473,13 +473,11 @@ class NodeKubelet implements Kubelet {
     await this.#tidy('released volumes', () => this.#reclaimer.look())
     await this.#tidy('unused images', () => this.#imageRemoval.look())
     await this.#tidy('folders of Pods that are gone', () => this.#leftovers.removeFolders())
-    if (!this.#relist.isEmpty) await this.#tidy('logs', () => this.#rotateLogs())
+    const rotate = async (): Promise<void> =>
+      rotateLogs(this.#options.podLogDirectory, this.#deps.runtime, undefined, await this.#relist.current())
+    if (!this.#relist.isEmpty) await this.#tidy('logs', rotate)
     await this.#tidy('the observed version', () => this.#version.save())
     if (!this.#stopped) this.#timer = afterAbout(this.#deps.clock, logCheckMs, () => void this.#housekeep())
-  }
-
-  async #rotateLogs(): Promise<void> {
-    await rotateLogs(this.#options.podLogDirectory, this.#deps.runtime, undefined, await this.#relist.current())
   }
 
   /** Does one part of the housekeeping. What fails keeps no other part from its turn, and has its own again with the next look. */
