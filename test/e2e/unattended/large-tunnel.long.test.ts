@@ -10,6 +10,7 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { promisify } from 'node:util'
 import { defaultNetwork, defaultTunnelRange } from '../../../node/base/cluster-network.ts'
+import { bridgeName } from '../../../node/network/overlay/cni.ts'
 import { isIpv6On } from '../../../node/platform/ipv6.ts'
 import type { TunnelView } from '../../../node/tunnel/types.ts'
 import { required } from '../../../protocol/base/assert.ts'
@@ -126,9 +127,11 @@ describe('e2e / the tunnel of a large cluster', function () {
         `nft 'table ip router { ${translate}; chain arrive { type filter hook input priority filter; iifname up0 ct state new drop; }; }'`,
       )
     }
-    await space.connect(pod, 'pod', `10.244.${id}`)
+    await space.connect(pod, bridgeName, `10.244.${id}`)
     if (hasIpv6) {
-      await space.sh(`sysctl -qw net.ipv6.conf.all.forwarding=1; ip addr add fd00:10:244:${id}::1/64 dev pod nodad`)
+      await space.sh(
+        `sysctl -qw net.ipv6.conf.all.forwarding=1; ip addr add fd00:10:244:${id}::1/64 dev ${bridgeName} nodad`,
+      )
       await pod.sh(
         `ip addr add ${podAddressIpv6(id)}/64 dev up0 nodad; ip -6 route add default via fd00:10:244:${id}::1`,
       )
