@@ -1,6 +1,7 @@
 // `shoal recover --keep` and `--bump-revision`: both have a running cluster begin a new incarnation that all follow.
 import { someOf } from '../../base/many.ts'
 import { controlRoutes } from '../../control/routes.ts'
+import { faultOf } from '../../objects/nodes/health.ts'
 import { confirmed, type YesFlag } from '../confirming.ts'
 import { badArgument, notReady, requestRefused } from '../errors.ts'
 import type { TargetFlags } from '../remote/flags.ts'
@@ -14,7 +15,10 @@ type ChoiceFlags = TargetFlags & YesFlag & { readonly json?: boolean | undefined
 /** Comparing large states takes its time. */
 const timeoutMs = 120_000
 
-/** Waits until all these nodes are part of a quorum in an incarnation after `before`. Throws SHOAL_NOT_READY. */
+/**
+ * Waits until all these nodes are part of a quorum in an incarnation after `before`, and none is reported as forked.
+ * Throws SHOAL_NOT_READY.
+ */
 async function waitForAll(
   context: CliContext,
   flags: TargetFlags,
@@ -25,7 +29,10 @@ async function waitForAll(
   const isDone = await waitForDaemon(context, flags, async (ask) => {
     const { nodes } = await ask(controlRoutes.history.request({ timeoutMs: 5_000 }))
     const done = nodes.filter(({ incarnation, isInQuorum }) => incarnation !== before && isInQuorum)
-    late = names.filter((name) => !done.some((node) => node.name === name))
+    // The leader withdraws its verdict a few seconds later. Until then, `shoal status` would still ask for a choice.
+    const { peers } = await ask(controlRoutes.status.request({ timeoutMs: 5_000 }))
+    const forked = peers.filter(({ finding }) => finding?.cause.includes(faultOf('forked')))
+    late = names.filter((name) => !done.some((node) => node.name === name) || forked.some((peer) => peer.name === name))
     return late.length === 0 ? true : undefined
   })
   if (isDone === true) return

@@ -1,6 +1,7 @@
 // `shoal recover --keep`: what it shows, what it refuses, and that it succeeds only once all nodes have followed.
 import { deepEqual, doesNotMatch, equal, match } from 'node:assert/strict'
 import type { ForkView } from '../../../../node/base/findings/history.ts'
+import { unhealthFinding } from '../../../../node/objects/nodes/health.ts'
 import { TestCommand } from '../../../support/cli/command.ts'
 
 const fork: ForkView = {
@@ -44,13 +45,18 @@ describe('cli / history / choosing a side', () => {
         const bee = { name: 'bee', incarnation: looks > 1 ? 9 : 1, isInQuorum: looks > 2 }
         return Promise.resolve({ findings: [], nodes: [ant, bee] })
       },
+      'GET /status': () => {
+        const finding = unhealthFinding('it', { cause: 'forked', isExcluded: true })
+        // A node that is down stays forked, and is not waited for.
+        return Promise.resolve({ peers: (looks > 3 ? ['cat'] : ['bee', 'cat']).map((name) => ({ name, finding })) })
+      },
     })
   })
   afterEach(() => command.end())
 
   it('shows the differences, warns of revocations that are undone, and waits for the last node', async () => {
     const { status, out } = await command.ask('recover', '--keep', 'ant', '--yes')
-    deepEqual([status, chosen, looks], [0, [{ node: 'ant', incarnation: 1 }], 3])
+    deepEqual([status, chosen, looks], [0, [{ node: 'ant', incarnation: 1 }], 4])
     match(out.join('\n'), /Only on ant .*\n {2}configmaps: shop\/a, shop\/b and 4998 more\n/)
     match(out.join('\n'), /but different:\n {2}secrets: shop\/db/)
     match(out.join('\n'), /revoked credentials become valid again: 3f9c/)
