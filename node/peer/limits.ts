@@ -302,6 +302,12 @@ export const copyReturnMs = 10_000
  */
 export const copyTakesOverMs = 2 * 60_000
 
+/**
+ * A daemon without a quorum that only a minority has refused as a copy goes on for so long, so that the others refuse
+ * it too. A peer that has not would let it in while the first machine restarts.
+ */
+export const copyRefusedByAllMs = 10_000
+
 /** `shoal status` says for so long after its last attempt that a machine showed a peer's key. */
 export const copyShownMs = 10 * 60_000
 

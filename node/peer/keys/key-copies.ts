@@ -3,7 +3,7 @@
 // does, or most of the others.
 import type { PeerId } from '../../../protocol/base/ids.ts'
 import type { Clock } from '../../base/clock.ts'
-import { copyShownMs } from '../limits.ts'
+import { copyRefusedByAllMs, copyShownMs } from '../limits.ts'
 
 /** IP addresses of the machine that was refused, and of the one that lives with the key. */
 export interface KeyCopy {
@@ -15,6 +15,7 @@ export class KeyCopies {
   readonly #clock: Clock
   readonly #seen = new Map<PeerId, KeyCopy & { readonly atMs: number }>()
   readonly #accusers = new Set<PeerId>()
+  #firstAccusedMs: number | undefined
 
   constructor(clock: Clock) {
     this.#clock = clock
@@ -36,6 +37,9 @@ export class KeyCopies {
    */
   accused(by: PeerId, others: readonly PeerId[], leader: PeerId | undefined, hadQuorum: boolean): boolean {
     this.#accusers.add(by)
-    return !hadQuorum || by === leader || others.filter((peer) => this.#accusers.has(peer)).length * 2 > others.length
+    const nowMs = this.#clock.bootMs()
+    this.#firstAccusedMs ??= nowMs
+    if (!hadQuorum && nowMs - this.#firstAccusedMs >= copyRefusedByAllMs) return true
+    return by === leader || others.filter((peer) => this.#accusers.has(peer)).length * 2 > others.length
   }
 }

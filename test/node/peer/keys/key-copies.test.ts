@@ -1,14 +1,23 @@
 // Whose word ends a daemon that shows the same key as another machine, and how long status tells of one that was
 // refused.
 import { strict as assert } from 'node:assert'
-import { copyShownMs } from '../../../../node/peer/limits.ts'
+import { copyRefusedByAllMs, copyShownMs } from '../../../../node/peer/limits.ts'
 import { KeyCopies } from '../../../../node/peer/keys/key-copies.ts'
 import { ManualClock } from '../../../support/manual-clock.ts'
 
 describe('peer / keys / key copies', () => {
-  it('one word ends who has not belonged to a majority yet; later it takes the leader, or most of the others', () => {
-    const others = ['a', 'b', 'c']
-    assert.equal(new KeyCopies(new ManualClock()).accused('b', others, 'a', false), true)
+  const others = ['a', 'b', 'c']
+
+  it('one word ends who has not belonged to a majority, once the others have had time to refuse it too', () => {
+    const clock = new ManualClock()
+    const copies = new KeyCopies(clock)
+    assert.equal(copies.accused('b', others, undefined, false), false)
+    clock.advance(copyRefusedByAllMs)
+    assert.equal(copies.accused('b', others, undefined, true), false)
+    assert.equal(copies.accused('b', others, undefined, false), true)
+  })
+
+  it('the leader ends a daemon at once, and so do most of the others', () => {
     assert.equal(new KeyCopies(new ManualClock()).accused('a', others, 'a', true), true)
     const copies = new KeyCopies(new ManualClock())
     assert.deepEqual(
