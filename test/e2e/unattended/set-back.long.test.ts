@@ -73,8 +73,15 @@ describe('e2e / unattended / disks that are set back to a snapshot', function ()
     whileOff(names, (disk, snapshot) => replace(snapshot, disk))
 
   /** The first group of the pattern, once `shoal why` prints it. */
-  const whySays = (pattern: RegExp): Promise<string> =>
-    eventually(String(pattern), async () => pattern.exec((await cluster.shoal('why')).stdout)?.[1], patienceMs)
+  async function whySays(pattern: RegExp): Promise<string> {
+    const find = async (): Promise<string | undefined> => pattern.exec((await cluster.shoal('why')).stdout)?.[1]
+    return eventually(String(pattern), find, patienceMs).catch(async (cause: unknown) => {
+      const { stdout, stderr } = await cluster.shoal('why')
+      const record = JSON.stringify((await claim.volume()).metadata.annotations)
+      const log = cluster.log(await home()).slice(-8_000)
+      throw new Error([`why lacks ${pattern}:`, stdout, stderr, record, log].join('\n'), { cause })
+    })
+  }
 
   async function recoverAsWhySays(): Promise<void> {
     const command = await whySays(/`shoal (volume recover \S+ --from \w+)`/)
