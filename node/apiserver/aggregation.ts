@@ -13,6 +13,7 @@ import type { Answer, Call } from './call.ts'
 import { groupsOf } from './documents/discovery.ts'
 import type { Entry, RemoteVersion } from './documents/discovery.ts'
 import { openApiIndex } from './documents/server-paths.ts'
+import { allowedMs } from './http/time-limit.ts'
 import { discoveryFreshMs, discoveryWaitMs } from './limits.ts'
 import { answeredObject, raiseConnection, repeatRequest } from './repeating.ts'
 import type { Raised, Upstream } from './repeating.ts'
@@ -54,7 +55,10 @@ export class Aggregation {
 
   /** Passes a request on. Throws ServiceUnavailable when the server cannot be reached. */
   async forward(service: JsonObject, call: Call, accept: string): Promise<Answer> {
-    return repeatRequest(call, await this.#upstream(service, call), { ...remoteUser(call.user), ...(accept === '' ? {} : { accept }) })
+    // A request by HTTP has a time limit already. A controller that waited for ever would never finish its key.
+    const needsLimit = call.isInProcess === true && call.query.get('watch') !== 'true'
+    const upstream = { ...(await this.#upstream(service, call)), maxSilenceMs: needsLimit ? allowedMs(call.query) : 0 }
+    return repeatRequest(call, upstream, { ...remoteUser(call.user), ...(accept === '' ? {} : { accept }) })
   }
 
   /** Has the other server upgrade a connection: consoles of virtual machines, for example. */

@@ -132,6 +132,8 @@ export const deleteCollectionWorkers = 8
 export const deletedTogether = 100
 /** How long the connection to a kubelet may take; then 502 or 500. */
 export const kubeletConnectTimeoutMs = 5_000
+/** If a connection to another server is silent for this long, the kernel probes it, and ends it unless it responds. */
+export const upstreamKeepAliveMs = 30_000
 /** Answers of kubelets about use are shared by everybody who asks within this time. */
 export const usageFreshMs = 2_000
 /** Longest wait for one kubelet's answer about use; its node and its Pods are left out then. */

@@ -1,7 +1,7 @@
 // Repeats a request towards another server and passes its answer on as it comes: for proxies to Pods, Services and Nodes, and for groups of
 // the API that others serve. Which headers go with it says passed-headers.ts.
 import { request as requestHttp } from 'node:http'
-import type { IncomingMessage, OutgoingHttpHeaders } from 'node:http'
+import type { ClientRequest, IncomingMessage, OutgoingHttpHeaders } from 'node:http'
 import { request as requestHttps } from 'node:https'
 import type { RequestOptions } from 'node:https'
 import { Readable } from 'node:stream'
@@ -10,7 +10,7 @@ import { numberIn, stringIn } from '../objects/access.ts'
 import { isObject } from '../objects/encoding.ts'
 import type { Json, JsonObject } from '../objects/json.ts'
 import type { Answer, Call } from './call.ts'
-import { kubeletConnectTimeoutMs, mostAnswerBytes } from './limits.ts'
+import { kubeletConnectTimeoutMs, mostAnswerBytes, upstreamKeepAliveMs } from './limits.ts'
 import { answerHeaders, requestHeaders } from './passed-headers.ts'
 import { failure, internalError, serviceUnavailable } from './status.ts'
 
@@ -18,16 +18,26 @@ import { failure, internalError, serviceUnavailable } from './status.ts'
 export interface Upstream {
   readonly scheme: 'http' | 'https'
   readonly options: RequestOptions & { readonly rejectUnauthorized: boolean }
+  /** The request fails if the server sends nothing for this long. With 0, the default, there is no limit. */
+  readonly maxSilenceMs?: number
+}
+
+/** Ends the request if its server is gone without closing the connection, as a deleted Pod or a dead machine is. */
+export function enableKeepAlive(request: ClientRequest): void {
+  request.on('socket', (socket) => socket.setKeepAlive(true, upstreamKeepAliveMs))
 }
 
 /** Sends the request there, with more headers. Throws ServiceUnavailable when nobody answers. */
-export async function repeatRequest(call: Call, { scheme, options }: Upstream, more: OutgoingHttpHeaders = {}): Promise<Answer> {
+export async function repeatRequest(call: Call, upstream: Upstream, more: OutgoingHttpHeaders = {}): Promise<Answer> {
+  const { options } = upstream
   const { length, pieces } = await bodyOf(call)
   const headers = {
     accept: '*/*', 'user-agent': call.userAgent, ...(call.body.contentType === '' ? {} : { 'content-type': call.body.contentType }),
     ...requestHeaders(call.headers ?? {}), host: `${options.host}:${options.port}`, ...length, ...more,
   }
-  const answer = await send(scheme, { ...options, method: call.method, headers, agent: options.agent ?? false, signal: call.signal(), timeout: kubeletConnectTimeoutMs }, Readable.from(pieces))
+  const connecting = { agent: options.agent ?? false, signal: call.signal(), timeout: kubeletConnectTimeoutMs }
+  const repeated = { ...upstream, options: { ...options, ...connecting, method: call.method, headers } }
+  const answer = await send(repeated, Readable.from(pieces))
   const { 'content-type': contentType = 'application/octet-stream', ...passed } = answerHeaders(answer.headers)
   return { kind: 'stream', code: answer.statusCode ?? 502, contentType: String(contentType), headers: passed, chunks: answer }
 }
@@ -86,11 +96,17 @@ async function* joined(first: Uint8Array, others: AsyncGenerator<Uint8Array>): A
   yield* others
 }
 
-function send(scheme: Upstream['scheme'], options: RequestOptions & { readonly rejectUnauthorized: boolean }, body: Readable): Promise<IncomingMessage> {
+function send({ scheme, options, maxSilenceMs = 0 }: Upstream, body: Readable): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {
     const sent = scheme === 'https' ? requestHttps(options, resolve) : requestHttp(options, resolve)
-    sent.on('socket', (socket) => socket.once(scheme === 'https' ? 'secureConnect' : 'connect', () => sent.setTimeout(0)))
-    sent.on('timeout', () => sent.destroy(new RangeError('no connection in time')))
+    let awaited = 'connection'
+    const onConnected = (): void => {
+      awaited = 'answer'
+      sent.setTimeout(maxSilenceMs)
+    }
+    enableKeepAlive(sent)
+    sent.on('socket', (socket) => socket.once(scheme === 'https' ? 'secureConnect' : 'connect', onConnected))
+    sent.on('timeout', () => sent.destroy(new RangeError(`no ${awaited} in time`)))
     sent.on('error', (error) => reject(serviceUnavailable(`error trying to reach service: ${error.message}`, 0)))
     body.on('error', (error) => sent.destroy(error))
     // A server may answer and hang up before it has read everything.
@@ -106,6 +122,7 @@ export type Raised = { readonly answer: IncomingMessage; readonly socket: Duplex
 export function raiseConnection({ scheme, options }: Upstream, headers: OutgoingHttpHeaders): Promise<Raised> {
   return new Promise((resolve, reject) => {
     const sent = (scheme === 'https' ? requestHttps : requestHttp)({ ...options, method: 'GET', headers: { ...headers, host: `${options.host}:${options.port}` }, agent: options.agent ?? false, timeout: kubeletConnectTimeoutMs })
+    enableKeepAlive(sent)
     sent.on('upgrade', (answer, socket, head) => {
       socket.setTimeout(0)
       resolve({ answer, socket, head })

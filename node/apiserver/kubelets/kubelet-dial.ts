@@ -5,6 +5,7 @@ import { request } from 'node:https'
 import type { RequestOptions } from 'node:https'
 import type { Duplex } from 'node:stream'
 import { kubeletConnectTimeoutMs } from '../limits.ts'
+import { enableKeepAlive } from '../repeating.ts'
 import { failure, internalError } from '../status.ts'
 import { requestTo } from './kubelet-connection.ts'
 import type { StreamTarget } from './target.ts'
@@ -27,6 +28,7 @@ function optionsOf(target: StreamTarget, method: string, headers: { readonly [na
 export async function fetchStream(target: StreamTarget, signal: AbortSignal): Promise<IncomingMessage> {
   const answer = await new Promise<IncomingMessage>((resolve, reject) => {
     const sent = request({ ...optionsOf(target, 'GET', {}), signal }, resolve)
+    enableKeepAlive(sent)
     sent.on('socket', (socket) => socket.once('secureConnect', () => sent.setTimeout(0)))
     sent.on('timeout', () => sent.destroy(new RangeError('no answer in time')))
     sent.on('error', (error) => reject(unreachable(target, error)))
@@ -47,6 +49,7 @@ export const dialWebSocket = (target: StreamTarget, headers: { readonly [name: s
 function dialUpgrade(target: StreamTarget, method: string, headers: { readonly [name: string]: string }): Promise<Upgraded> {
   return new Promise((resolve, reject) => {
     const sent = request(optionsOf(target, method, { connection: 'Upgrade', ...headers }))
+    enableKeepAlive(sent)
     sent.on('upgrade', (answer, socket, head) => {
       sent.setTimeout(0)
       socket.setTimeout(0)

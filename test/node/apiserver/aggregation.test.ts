@@ -61,6 +61,7 @@ describe('apiserver / aggregation', function () {
     const cert = await issueCertificate(fixture.authority, { commonName: 'wardle', organizations: [], csr: await createCsr(privateKey), names: [{ type: 'dns', value: 'wardle.default.svc' }], days: 1, usage: 'server' }, Date.now())
     server = await JsonServer.start({ cert, key: privateKey, ca: fixture.authority.certificate, requestCert: true, rejectUnauthorized: true }, (request) => {
       if (isAway) return undefined
+      if (request.path.includes('/hangs')) return new Promise(() => undefined)
       asked.push(request)
       return answerTo(request)
     })
@@ -130,6 +131,17 @@ describe('apiserver / aggregation', function () {
     equal((await flunders.get('one', 'default')).metadata.name, 'one')
     await rejects(flunders.get('none', 'default'), /"none" not found/)
     for await (const event of fixture.transport().watch({ method: 'GET', path: `${root}/flunders` }, new AbortController().signal)) deepEqual([event.type, event.object.metadata.name], ['ADDED', 'one'])
+  })
+
+  it('a request from inside the daemon ends if their server never answers', async () => {
+    const request = { path: `${root}/namespaces/hangs/flunders`, query: { timeout: '200ms' } }
+    await rejects(fixture.transport().send({ method: 'GET', ...request }), { code: 503, message: /no answer in time/ })
+  })
+
+  it('a watch from inside the daemon waits for longer than that', async () => {
+    const request = { path: `${root}/namespaces/hangs/flunders`, query: { timeout: '1ms' } }
+    const events = fixture.transport().watch({ method: 'GET', ...request }, AbortSignal.timeout(500))
+    await rejects(events[Symbol.asyncIterator]().next(), /aborted/)
   })
 
   it('one that is away is said to be, and stops nothing else', async () => {
