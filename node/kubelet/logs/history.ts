@@ -103,9 +103,12 @@ async function* archivedLines(reading: Reading, log: ArchivedLog): AsyncGenerato
 }
 
 async function* currentLines(reading: Reading, record: PodRecord, logPath: string): AsyncGenerator<PodLine> {
+  const { sinceMs, tailLines = Infinity } = reading
+  // A tail needs only the end of a log. A line takes less than twice its limit there, and two may be cut at the start.
+  const maxBytes = (tailLines + 2) * 2 * logLineBytes
   const log = await InstanceLog.open(logPath)
   try {
-    yield* podLines(reading, record, containerAt(logPath), textLines(log.bytes({ sinceMs: reading.sinceMs })))
+    yield* podLines(reading, record, containerAt(logPath), textLines(log.bytes({ sinceMs, maxBytes })))
   } finally {
     await log.close()
   }

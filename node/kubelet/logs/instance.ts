@@ -4,7 +4,7 @@ import { type FileHandle, open, readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { ifMissing } from '../../platform/failures.ts'
 import { logFilesKept } from '../limits.ts'
-import { newBytes } from './reader.ts'
+import { fileTimeSlackMs, newBytes } from './reader.ts'
 
 /** All lines of a log lie between these times, by the machine's clock. */
 export interface TimeSpan {
@@ -17,8 +17,6 @@ interface OpenFile {
   readonly stats: Stats
 }
 
-/** The times of files are coarser than those of lines. */
-const fileTimeSlackMs = 1_000
 const timestampBytes = 40
 
 const lastMsOf = ({ stats }: OpenFile): number => Math.ceil(stats.mtimeMs) + fileTimeSlackMs

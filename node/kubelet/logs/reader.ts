@@ -1,5 +1,6 @@
 // Reads a container's log file for `kubectl logs`: from the end, from a time, with times, up to a number of bytes, and on
 // as it grows. It survives rotation while following and ends when the container has ended and everything was read.
+// It begins in the newest rotated file, because the current one is empty right after a rotation.
 import { open, stat } from 'node:fs/promises'
 import type { FileHandle } from 'node:fs/promises'
 import { type Clock, delay } from '../../base/clock.ts'
@@ -23,13 +24,27 @@ export interface LogSource {
   readonly isRunning: () => Promise<boolean>
 }
 
+/** The times of files are coarser than those of lines. */
+export const fileTimeSlackMs = 1_000
+
 const blockBytes = 64 * 1024
 const pollMs = 100
 const newline = 0x0a
 
 /** Where the last `lines` lines of a file begin. */
 export async function tailOffset(file: FileHandle, sizeBytes: number, lines: number): Promise<number> {
-  if (lines === 0) return sizeBytes
+  return (await findTail(file, sizeBytes, lines)).offset
+}
+
+interface Tail {
+  readonly offset: number
+  /** How many of the wanted lines the file does not have. */
+  readonly missingLines: number
+}
+
+async function findTail(file: FileHandle, sizeBytes: number, lines: number): Promise<Tail> {
+  if (lines === 0 || sizeBytes === 0) return { offset: sizeBytes, missingLines: lines }
+  if (lines === Infinity) return { offset: 0, missingLines: lines }
   const block = Buffer.alloc(blockBytes)
   let found = 0
   let end = sizeBytes
@@ -40,11 +55,11 @@ export async function tailOffset(file: FileHandle, sizeBytes: number, lines: num
       // The break that ends the file ends its last line; it begins none.
       if (block[i] !== newline || start + i === sizeBytes - 1) continue
       found++
-      if (found === lines) return start + i + 1
+      if (found === lines) return { offset: start + i + 1, missingLines: 0 }
     }
     end = start
   }
-  return 0
+  return { offset: 0, missingLines: lines - found - 1 }
 }
 
 /** How much of the file is whole lines. The runtime may be in the middle of one. */
@@ -116,6 +131,18 @@ export async function* newBytes(file: FileHandle, fromBytes: number, untilBytes:
   }
 }
 
+/** The last `lines` lines of the file that was rotated before `current`. */
+async function* rotatedBytes(path: string, current: FileHandle, lines: number, sinceMs = 0): AsyncGenerator<Buffer> {
+  if (lines === 0) return
+  await using file = await open(`${path}.1`, 'r').catch(ifMissing(undefined))
+  if (file === undefined) return
+  const [{ ino, mtimeMs }, held] = await Promise.all([file.stat(), current.stat()])
+  // `current` itself may have been rotated since it was opened.
+  if (ino === held.ino || mtimeMs + fileTimeSlackMs < sinceMs) return
+  const sizeBytes = await wholeLinesBytes(file)
+  yield* newBytes(file, await tailOffset(file, sizeBytes, lines), sizeBytes)
+}
+
 /** Opens the log; a following reader waits for a file that the runtime has not made yet. */
 async function openLog(source: LogSource, follow: boolean, clock: Clock, signal: AbortSignal): Promise<FileHandle | undefined> {
   for (;;) {
@@ -131,9 +158,22 @@ export async function* readLog(source: LogSource, options: LogOptions, clock: Cl
   if (file === undefined) return
   const formatter = new Formatter(options)
   let splitter = new LineSplitter()
+  const isDone = (): boolean => formatter.done || signal.aborted
+  function* formatted(bytes: Buffer): Generator<Buffer> {
+    for (const line of splitter.split(bytes)) {
+      const chunk = formatter.format(line)
+      if (chunk !== undefined && chunk.length > 0) yield chunk
+      if (isDone()) return
+    }
+  }
   try {
     const sizeBytes = await wholeLinesBytes(file)
-    let at = options.tailLines === undefined ? 0 : await tailOffset(file, sizeBytes, options.tailLines)
+    const tail = await findTail(file, sizeBytes, options.tailLines ?? Infinity)
+    for await (const bytes of rotatedBytes(source.path, file, tail.missingLines, options.sinceMs)) {
+      yield* formatted(bytes)
+      if (isDone()) return
+    }
+    let at = tail.offset
     for (;;) {
       // Both are asked before reading: what was written until then is read after it.
       const mayGrow = options.follow && await source.isRunning()
@@ -142,11 +182,8 @@ export async function* readLog(source: LogSource, options: LogOptions, clock: Cl
       const untilBytes = options.follow ? (await file.stat()).size : sizeBytes
       for await (const bytes of newBytes(file, at, untilBytes)) {
         at += bytes.length
-        for (const line of splitter.split(bytes)) {
-          const chunk = formatter.format(line)
-          if (chunk !== undefined && chunk.length > 0) yield chunk
-          if (formatter.done || signal.aborted) return
-        }
+        yield* formatted(bytes)
+        if (isDone()) return
       }
       if (signal.aborted) return
       if (fresh !== undefined) {

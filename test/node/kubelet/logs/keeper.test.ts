@@ -54,6 +54,15 @@ describe('kubelet / logs / keeper', function () {
     deepEqual(await read({ tailLines: '1' }), ['crash', 'done ü', 'no newline'])
   })
 
+  it('reads only the end of a huge log for a tail, also if its lines are long', async () => {
+    const pod = bench.addPod('a')
+    truncateSync(bench.write(pod, lineAt(1, 'first')), 2 ** 37)
+    const longLine = lineAt(2, 'x'.repeat(16_384), 'stdout P').repeat(15) + lineAt(2, 'end')
+    bench.write(pod, `\n${longLine.repeat(20)}${lineAt(3, 'last')}`)
+    const lengths = (await read({ tailLines: '11' })).map((text) => text.length)
+    deepEqual(lengths, [...Array.from({ length: 10 }, () => 15 * 16_384 + 3), 4])
+  })
+
   it('selects by namespace, name, labels, CronJob and container', async () => {
     await bench.runPod('a', lineAt(1, 'a'), { labels: { 'job-name': 'report-123' } })
     await bench.runPod('b', lineAt(2, 'b'), { labels: { 'job-name': 'report-2-123', app: 'x' } })

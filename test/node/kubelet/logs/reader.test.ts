@@ -1,7 +1,7 @@
 // Reading logs for kubectl: from the end, from a time, with times, bounded, following, over a rotation.
 import { deepEqual, equal } from 'node:assert/strict'
 import { getEventListeners } from 'node:events'
-import { appendFileSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { appendFileSync, linkSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { delay } from '../../../../node/base/clock.ts'
@@ -55,6 +55,20 @@ describe('kubelet / logs / reader', () => {
   it('has nothing to say of a log that is not there', async () => {
     rmSync(path)
     equal(await read(), '')
+  })
+  it('shows the last lines though the log was rotated after them', async () => {
+    renameSync(path, `${path}.1`)
+    writeFileSync(path, '')
+    deepEqual([await read(), await read({ tailLines: 1 })], ['one\ntwo\nthree\n', 'three\n'])
+    appendFileSync(path, line(4, 'four'))
+    const tails = await Promise.all([0, 1, 2, 99].map((tailLines) => read({ tailLines })))
+    deepEqual(tails, ['', 'four\n', 'three\nfour\n', 'one\ntwo\nthree\nfour\n'])
+    equal(await read({ limitBytes: 6 }), 'one\ntw')
+    equal(await read({ sinceMs: Date.UTC(2026, 0, 1, 0, 0, 3), follow: true }), 'three\nfour\n')
+  })
+  it('shows no line twice if the rotated file is the one that it has opened', async () => {
+    linkSync(path, `${path}.1`)
+    equal(await read(), 'one\ntwo\nthree\n')
   })
   it('follows over a rotation until the container has ended', async () => {
     isRunning = true
