@@ -344,9 +344,9 @@ export class PodWorker implements StoppablePod {
     return this.#view
   }
 
-  /** What probes find does not wait for a pass that may be ending a container for as long as its grace period. */
+  /** What probes find does not wait for a pass that may be ending a container, or waiting for a hung runtime. */
   #reportHealth(): void {
-    if (this.#running === undefined || this.#reported === undefined) return
+    if (this.#reported === undefined) return
     const { view, plan } = this.#reported
     // A newer spec is reported by the pass that has looked at it.
     this.#report({ ...view, pod: { ...view.pod, status: this.#pod.status }, health: this.#prober.health(), nowMs: this.#deps.clock.wallMs() }, plan)

@@ -34,6 +34,23 @@ describe('kubelet / pod / worker', () => {
     await bench.until('it is out', 'web', (pod) => pod?.status?.containerStatuses?.[0]?.ready === false, 200)
   })
 
+  it('reports a failed readiness probe while the runtime hangs', async () => {
+    let isOpen = true
+    bench.runtime.exec = () => Promise.resolve(result(isOpen ? 0 : 1))
+    const readinessProbe = { exec: { command: ['check'] }, periodSeconds: 1 }
+    await bench.create('web', { containers: [named('main', { readinessProbe })] })
+    await bench.ready('web')
+    const list = bench.runtime.listSandboxes.bind(bench.runtime)
+    const resumed = Promise.withResolvers<void>()
+    bench.runtime.listSandboxes = (podUid) => resumed.promise.then(() => list(podUid))
+    isOpen = false
+    try {
+      await bench.until('it is out', 'web', (pod) => pod?.status?.containerStatuses?.[0]?.ready === false, 200)
+    } finally {
+      resumed.resolve()
+    }
+  })
+
   it('looks at the runtime once a step, and not again for what it has done itself', async () => {
     const list = bench.runtime.listSandboxes.bind(bench.runtime)
     let looks = 0
