@@ -45,7 +45,9 @@ function usageByPath(file: string): ReadonlyMap<string, Usage> {
       const type = edgeTypes[0][typeIndex]
       if (type === 'weak' || paths.has(target)) continue
       const isNamed = type === 'property' || type === 'context'
-      paths.set(target, isNamed ? [...path, strings[name] ?? ''].slice(-pathLength) : path)
+      // Many functions share a scope. Which of them leads to it first is chance, and would move whole groups.
+      const kept = type === 'context' ? [] : path
+      paths.set(target, isNamed ? [...kept, strings[name] ?? ''].slice(-pathLength) : path)
     }
   }
   return usage
