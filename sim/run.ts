@@ -6,7 +6,7 @@ import { countCopies } from './checkers/copies.ts'
 import type { CopyCounter } from './checkers/copies.ts'
 import { electionSafety } from './checkers/elections.ts'
 import { noWorks } from './checkers/guests.ts'
-import { watchLeases } from './checkers/leases.ts'
+import { confirmedLeases, watchLeases } from './checkers/leases.ts'
 import { excessOf, mostUnsavedBytes, unsavedExcess } from './checkers/memory.ts'
 import { leaderCompleteness, logMatching } from './checkers/logs.ts'
 import { committedPushes, grantedLeases } from './checkers/relays.ts'
@@ -70,7 +70,14 @@ export function runOnce(options: RunOptions, createEngine: CreateEngine, recordi
   const copies = countCopies()
   const pushes = committedPushes((peer) => cluster.byId(peer).engine.status().commit, 'liar')
   const ofLarge = options.smallUpTo === undefined ? [] : [copies, pushes, grantedLeases('liar')]
-  const watcher = allWatchers([...ofLarge, suspicions, elections, logMatching(), leaderCompleteness(), states, writes, oneHolder(fencedPrefix), told, ...(keepsTime(options) ? [noTimeByOneClock(() => cluster.times)] : []), ...(options.liar === undefined ? [] : [liarsRights('liar')]), ...(options.guests === undefined ? [] : [noWorks((peer) => cluster.isGuest(peer))])])
+  const watcher = allWatchers([
+    ...ofLarge, suspicions, elections, logMatching(), leaderCompleteness(), states, writes, told,
+    oneHolder(fencedPrefix),
+    confirmedLeases('liar'),
+    ...(keepsTime(options) ? [noTimeByOneClock(() => cluster.times)] : []),
+    ...(options.liar === undefined ? [] : [liarsRights('liar')]),
+    ...(options.guests === undefined ? [] : [noWorks((peer) => cluster.isGuest(peer))]),
+  ])
   const cluster: Cluster = new Cluster(world, options, createEngine, watcher)
   const workload = new Workload(cluster, heard)
   let violation: Error | undefined

@@ -44,8 +44,10 @@ const treeMutants: readonly Mutant[] = [
   {
     name: 'the leader answers writes with all that the tree brings too',
     file: spreading,
-    find: 'if (this.#largeFrom !== undefined) return this.#entriesBesideTree(peer, applied, index)',
-    replace: 'if (this.#largeFrom !== undefined && applied !== undefined) return []',
+    find: 'this.#known.set(peer, Math.max(this.#known.get(peer) ?? 0, index))',
+    replace: `const first = (this.#known.get(peer) ?? index - 1) + 1
+      this.#known.set(peer, Math.max(first - 1, index))
+      if (applied === undefined) return this.#deps.raft.committedEntries(first, index, 1000, Infinity)`,
     hunts: mends,
   },
   {
