@@ -36,6 +36,8 @@ export const csiCallMs = 120_000
 export const csiPatienceMs = 1_000
 /** How often it is looked whether a volume is attached. */
 export const csiAttachLookMs = 100
+/** How often a volume that waits reads its CSIDriver. Each read is a request, and a hundred volumes may wait. */
+export const csiDriverLookMs = 2_000
 /** What the API is to know of storage drivers and could not be written is tried again after this time. */
 export const csiNodeRetryMs = 1_000
 /** The registration of a driver waits so long for the API to know of it; without a majority it goes on without. */

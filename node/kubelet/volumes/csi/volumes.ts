@@ -10,7 +10,7 @@ import type { CSIDriver, VolumeAttachment } from '../../../objects/generated/sto
 import { attachedName, attachmentName, isAttachable } from '../../../objects/volumes/attachments.ts'
 import { ifMissing } from '../../../platform/failures.ts'
 import { csiFailed, pluginCallFailed } from '../../errors.ts'
-import { csiAttachLookMs } from '../../limits.ts'
+import { csiAttachLookMs, csiDriverLookMs } from '../../limits.ts'
 import { readObject } from '../../objects-reader.ts'
 import { oneByOne } from '../../one-by-one.ts'
 import { identityOf, type Refusal } from '../../view.ts'
@@ -371,15 +371,20 @@ export class CsiVolumes {
         : `the volume cannot be attached to this node: ${error}`
     })
     await used.take(name)
+    let driverLookMs = clock.bootMs()
     for (;;) {
       const { status } = ((await used.isAttached(name)) ? await this.#attachment(source) : undefined) ?? {}
       if (status?.attached === true) return status.attachmentMetadata ?? {}
-      // The CSIDriver may be created after the Pod.
-      if (!isAttachable(await this.declared(source.driver))) {
-        used.release(name)
-        return {}
+      if (clock.bootMs() >= driverLookMs) {
+        // The CSIDriver may be created after the Pod.
+        const declared = await this.declared(source.driver)
+        if (!isAttachable(declared)) {
+          used.release(name)
+          return {}
+        }
+        if (declared?.spec.nodeAllocatableUpdatePeriodSeconds !== undefined) await this.#giveUpIfFull(wanted, source)
+        driverLookMs = clock.bootMs() + csiDriverLookMs
       }
-      await this.#giveUpIfFull(wanted, source)
       await delay(clock, csiAttachLookMs)
       signal.throwIfAborted()
     }
@@ -390,7 +395,6 @@ export class CsiVolumes {
    * must learn the new limit.
    */
   async #giveUpIfFull({ pod }: PodVolume, source: CsiSource): Promise<void> {
-    if ((await this.declared(source.driver))?.spec.nodeAllocatableUpdatePeriodSeconds === undefined) return
     if ((await this.#attachment(source))?.status?.attachError?.errorCode !== resourceExhausted) return
     await this.#deps.drivers.recount(source.driver)
     const message = `Node has reached its volume attachment limit, rejecting pod: no room for the volume ${source.name}`

@@ -234,6 +234,21 @@ describe('kubelet / volumes / csi / volumes', () => {
     await eventually('the attachment is released', () => bench.node?.status?.volumesInUse === undefined)
   })
 
+  it('does not load the API while a volume waits for its attachment', async () => {
+    bench = await CsiBench.start({}, {})
+    bench.addVolume('v1')
+    await failsWith('a', /not attached to this node yet/)
+    const paths: string[] = []
+    const send = bench.api.send.bind(bench.api)
+    bench.api.send = (request) => {
+      paths.push(request.path)
+      return send(request)
+    }
+    const startMs = performance.now()
+    await eventually('the CSIDriver is read twice', () => paths.filter((path) => path === driverPath).length >= 2)
+    ok(performance.now() - startMs > 1_500, `${paths.length} requests came without a pause`)
+  })
+
   it('accepts a plain folder only from a driver that is annotated for that', async () => {
     bench = await CsiBench.start()
     bench.addVolume('v1')
