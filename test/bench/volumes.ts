@@ -50,11 +50,7 @@ const podOf = (name: string, volumes: readonly Volume[], nodeName?: string): Pod
 async function start(client: Client, name: string, volumes: readonly Volume[]): Promise<number> {
   const startMs = performance.now()
   await client.resource(pods).create(podOf(name, volumes))
-  const took = await secondsUntil(startMs, timeoutSeconds, async () =>
-    isServing(await client.resource(pods).get(name, 'default')),
-  )
-  await client.resource(pods).delete(name, 'default')
-  return took
+  return secondsUntil(startMs, timeoutSeconds, async () => isServing(await client.resource(pods).get(name, 'default')))
 }
 
 /** The volumes are there already: to make them is the driver's work. */
@@ -70,6 +66,11 @@ async function startsLater(
       start(client, `bench-full-${round}`, [{ name: 'data', persistentVolumeClaim: { claimName: `bench-${round}` } }]),
     baseline: (round) => start(client, `bench-bare-${round}`, []),
   })
+  // Only now: a Pod with a claim waits for Pods that were deleted by force and still run, and that would be measured.
+  for (let round = 0; round < rounds; round++) {
+    await client.resource(pods).delete(`bench-full-${round}`, 'default')
+    await client.resource(pods).delete(`bench-bare-${round}`, 'default')
+  }
   for (const { ours, baseline } of turns)
     say(`Ready after ${baseline.toFixed(2)} s, with a volume after ${ours.toFixed(2)} s`)
   return compared(
@@ -180,11 +181,10 @@ async function crowded(
   storage.store.order('NodeStageVolume', { kind: 'hang', times: 1 })
   const startMs = performance.now()
   const volumes = [{ name: 'data', ephemeral: { volumeClaimTemplate: { spec: claimSpec } } }]
-  await Promise.all(
-    Array.from({ length: podCount }, (_, number) =>
-      client.resource(pods).create(podOf(`bench-crowd-${number}`, volumes, peer)),
-    ),
-  )
+  // On one connection, as kubectl does. The daemons have a higher priority, so 100 handshakes at once can time out.
+  for (let number = 0; number < podCount; number++) {
+    await client.resource(pods).create(podOf(`bench-crowd-${number}`, volumes, peer))
+  }
   let ready = 0
   const took = await secondsUntil(
     startMs,
@@ -208,10 +208,7 @@ async function crowded(
   ]
 }
 
-async function main(): Promise<number> {
-  const options = benchOptions(process.argv.slice(2))
-  const say = (line: string): void => void (options.json ? process.stderr : process.stdout).write(`${line}\n`)
-  const ofCopies = [...(await copiesFigures(options.quick, say)), ...(await backupFigures(options.quick, say))]
+async function csiFigures(isQuick: boolean, say: Say): Promise<readonly Figure[]> {
   const cluster = await BenchCluster.open(undefined)
   let storage: ClusterStorage | undefined
   try {
@@ -224,18 +221,34 @@ async function main(): Promise<number> {
     for (const name of cluster.names) clients.set(name, await cluster.client(name))
     const [[peer, client] = []] = clients
     if (peer === undefined || client === undefined) throw new Error('the cluster has no peer')
-    const figures = [
-      ...ofCopies,
-      ...(await startsLater(client, storage, options.quick ? 2 : 10, say)),
-      ...(await moves(cluster, clients, storage, options.quick ? 1 : 3, say)),
-      ...(await crowded(client, peer, storage, options.quick ? 10 : crowd, say)),
+    return [
+      ...(await startsLater(client, storage, isQuick ? 2 : 10, say)),
+      ...(await moves(cluster, clients, storage, isQuick ? 1 : 3, say)),
+      ...(await crowded(client, peer, storage, isQuick ? 10 : crowd, say)),
     ]
-    say(describeLoad())
-    return answer(figures, options, (line) => process.stdout.write(`${line}\n`))
   } finally {
     await storage?.stop()
     await cluster.close()
   }
+}
+
+const parts = { copies: copiesFigures, backups: backupFigures, csi: csiFigures }
+
+async function main(): Promise<number> {
+  const options = benchOptions(process.argv.slice(2))
+  const say = (line: string): void => void (options.json ? process.stderr : process.stdout).write(`${line}\n`)
+  const known = Object.keys(parts)
+  const chosen = options.only?.split(',') ?? known
+  if (chosen.some((name) => !known.includes(name))) {
+    say(`--only takes ${known.join(', ')}`)
+    return 2
+  }
+  const figures: Figure[] = []
+  for (const [name, measure] of Object.entries(parts)) {
+    if (chosen.includes(name)) figures.push(...(await measure(options.quick, say)))
+  }
+  say(describeLoad())
+  return answer(figures, options, (line) => process.stdout.write(`${line}\n`))
 }
 
 process.exitCode = await main()

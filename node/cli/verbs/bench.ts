@@ -25,7 +25,8 @@ export const benchVerb = defineVerb({
       '--only <stages>',
       'run only these stages of api (create1,watch1000,quota), parts of size (overload) or ingress ' +
         '(rates,memory,crowds), faults of heal (crashes,lasting,slow-disk), activities of power-cuts (boot,move), ' +
-        'layouts of uptime and notify (one-home,lan), or one part of start (commands)',
+        'layouts of uptime and notify (one-home,lan), parts of volumes (copies,backups,csi), ' +
+        'or one part of start (commands)',
     ],
     ['--seed <n>', 'for uptime and power-cuts: the seed of their faults (default: 1)'],
     ['--steps <n>', 'for year: the number of steps; every 52 steps use a new cluster and the next --seed (default: 52)'],
