@@ -104,7 +104,8 @@ export async function readProject(
   const finder = new DataFinder({ ...search, secret: (secret) => fieldsIn(savedSecret(secret)) })
   const data = new Map<string, Data>()
   for (const volume of backup.volumes.filter(({ claim }) => claim.startsWith(`${namespace}/`))) {
-    const found = volume.lack === undefined ? await finder.find(volume, undefined) : { missing: volume.lack }
+    const older = volume.copy === undefined ? '' : `; it has only an older copy, of ${volume.copy.at}`
+    const found = volume.lack === undefined ? await finder.find(volume, undefined) : { missing: volume.lack + older }
     if (found !== undefined) data.set(volume.claim, found)
   }
 

@@ -80,25 +80,37 @@ export async function withEarlierCopies(
   return [...byClaim.values()]
 }
 
+const projectOf = ({ claim }: BackupVolume): string | undefined => claim.split('/')[0]
+
+/** The volumes of projects that lack no current data. Only those can be restored with `--namespace`. */
+function ofCompleteProjects(volumes: readonly BackupVolume[]): readonly BackupVolume[] {
+  const incomplete = new Set(volumes.filter(({ lack }) => lack !== undefined).map(projectOf))
+  return volumes.filter((volume) => !incomplete.has(projectOf(volume)))
+}
+
 /**
- * The backups that retention must keep: for each volume or needed image that `newest` lacks, the last one that has it,
- * and those after that which cannot be read and so may have it.
+ * The backups that retention must keep. For each volume or needed image that `newest` lacks, these are the last one
+ * that has it, and those after that which cannot be read and so may have it. For each volume of which it has no current
+ * copy, the last one from which the volume's project can be restored is kept too.
  */
 export async function lastWithData(
   series: BackupSeries,
   newest: Pick<Backup, 'volumes' | 'images'>,
 ): Promise<readonly string[]> {
   const claims = new Set(newest.volumes.filter(({ copy }) => copy === undefined).map(({ claim }) => claim))
+  const outdated = new Set(newest.volumes.filter(({ lack }) => lack !== undefined).map(({ claim }) => claim))
   const unsaved = newest.images?.list.filter(({ isNeeded, content }) => isNeeded && content === undefined)
   const images = new Set(unsaved?.map(({ name }) => name))
+  const countLacking = (): number => claims.size + outdated.size + images.size
   const kept: string[] = []
   for (const name of await newestFirst(series)) {
-    const lacking = claims.size + images.size
+    const lacking = countLacking()
     if (lacking === 0) break
     const backup = await read(series, name)
     for (const { claim, copy } of backup?.volumes ?? []) if (copy !== undefined) claims.delete(claim)
+    for (const { claim } of ofCompleteProjects(backup?.volumes ?? [])) outdated.delete(claim)
     for (const image of backup?.images?.list ?? []) if (image.content !== undefined) images.delete(image.name)
-    if (backup === undefined || claims.size + images.size < lacking) kept.push(name)
+    if (backup === undefined || countLacking() < lacking) kept.push(name)
   }
   return kept
 }

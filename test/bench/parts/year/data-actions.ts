@@ -10,7 +10,7 @@ import { Violation } from './model.ts'
 import { chosen, type Owner } from './owner.ts'
 import { deleteNamespace } from './project-actions.ts'
 import { hostFolderOf, namespace } from './project.ts'
-import { backUpWith, backupPlace } from './protection.ts'
+import { backUpWith, backupPlace, restorePreview } from './protection.ts'
 import type { Step } from './steps.ts'
 
 const keptBackups = 2
@@ -32,8 +32,10 @@ function backupCommand(owner: Owner): readonly string[] {
   ]
 }
 
-function restoreCommand(owner: Owner, ...flags: readonly string[]): readonly string[] {
-  return ['restore', ...backupPlace(owner), '--namespace', namespace, '--yes', ...flags]
+/** If the newest backup is incomplete, the owner takes the one that the command names. */
+async function restoreCommand(owner: Owner, ...flags: readonly string[]): Promise<readonly string[]> {
+  const complete = /The newest complete backup is (\S+),/.exec(await restorePreview(owner))?.[1]
+  return ['restore', ...backupPlace(owner, complete), '--namespace', namespace, '--yes', ...flags]
 }
 
 async function move(owner: Owner, step: Step): Promise<void> {
@@ -96,7 +98,7 @@ async function restore(owner: Owner, step: Step): Promise<void> {
     execFileSync('sync', ['--file-system', machines.disks.path(owner.databaseNode)])
   }
   model.returnTo(backup)
-  await owner.insist(step, restoreCommand(owner))
+  await owner.insist(step, await restoreCommand(owner))
   await expectRestored(owner)
 }
 
@@ -113,7 +115,7 @@ async function restoreEarlier(owner: Owner, step: Step): Promise<void> {
   const { model, observer } = owner
   const lastRow = Math.max(...required(await observer.visit(), 'a page').rows)
   await observer.withoutVisits(async () => {
-    await owner.insist(step, restoreCommand(owner, '--replace-data'))
+    await owner.insist(step, await restoreCommand(owner, '--replace-data'))
     model.returnTo(required(model.backup, 'a backup'))
   })
   await expectRestored(owner)
@@ -124,7 +126,7 @@ async function restoreEarlier(owner: Owner, step: Step): Promise<void> {
 /** The second project has the backup's rows. Deleting them there must not touch production. */
 async function restoreBeside(owner: Owner, step: Step): Promise<void> {
   const { machines, model } = owner
-  const command = restoreCommand(owner, '--as', testNamespace)
+  const command = await restoreCommand(owner, '--as', testNamespace)
   if (!(await owner.attempt(step, command))) {
     await deleteNamespace(owner, testNamespace)
     await machines.shoal(...command)

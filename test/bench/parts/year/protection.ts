@@ -21,9 +21,10 @@ const intervalMs = dayMs / 2
 const reportMs = 20_000
 const monthsPerStep = 4
 
-/** The location and the passphrase, as arguments. */
-export function backupPlace({ machines }: Owner): readonly string[] {
-  return [machines.path('backups'), '--passphrase-file', machines.cluster.file('passphrase', passphrase, 0o600)]
+/** The location, or one backup there, and the passphrase, as arguments. */
+export function backupPlace({ machines }: Owner, name = ''): readonly string[] {
+  const place = join(machines.path('backups'), name)
+  return [place, '--passphrase-file', machines.cluster.file('passphrase', passphrase, 0o600)]
 }
 
 /** Runs a command that backs up all of the owner's data. */
@@ -55,7 +56,7 @@ async function hasDatabase(owner: Owner, name: string, database: string, isCurre
 }
 
 /** What a restore says before it changes anything. */
-async function restorePreview(owner: Owner): Promise<string> {
+export async function restorePreview(owner: Owner): Promise<string> {
   const command = ['restore', ...backupPlace(owner), '--namespace', namespace, '--dry-run']
   return (await owner.machines.start(command).ended).text
 }

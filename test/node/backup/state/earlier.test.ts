@@ -84,6 +84,23 @@ describe('backup / state / earlier', () => {
     deepEqual(await thinOut(site.place, { cluster, count: 1, newest: nameOf(6), needed }), [1, 2, 5].map(nameOf))
   })
 
+  it('keeps the last backup from which a project can be restored, while later ones carry an older copy', async () => {
+    const carried = { ...lacking, copy: copyOf(2) }
+    for (const day of [1, 2]) await save(day, { claim, copy: copyOf(day) })
+    for (const day of [3, 4]) await save(day, carried)
+    deepEqual(await lastWithData(series, { volumes: [other, carried] }), [nameOf(2)])
+    // The other volume is current in all of them, but its project is not complete.
+    deepEqual(await lastWithData(series, { volumes: [{ ...other, lack: 'late' }] }), [nameOf(2)])
+    await save(5, { claim: 'elsewhere/data', lack: 'late' })
+    deepEqual(await lastWithData(series, { volumes: [{ ...other, lack: 'late' }] }), [nameOf(5)])
+  })
+
+  it('keeps the last older copy of a volume of which the newest backup has none', async () => {
+    await save(1, { ...lacking, copy: copyOf(1) })
+    await save(2, lacking)
+    deepEqual(await lastWithData(series, { volumes: [lacking] }), [nameOf(1)])
+  })
+
   it('keeps a backup that its disk cannot read, and hides no other exception', async () => {
     await save(1, lacking)
     site.place.open = () => Promise.reject(Object.assign(new Error('bad sector'), { code: 'EIO', errno: -5 }))
