@@ -80,7 +80,8 @@ export const peerHoldsVolumes = defineError<{ peer: string; claims: readonly str
   message: ({ peer, claims }) => `${peer} has data that no other node has: the volumes of ${claims.join(', ')}`,
   remedy: 'The node has not left, because these volumes cannot be moved. Back them up or delete them '
     + '(`shoal volume list`, `shoal volume delete`, `kubectl get pv`), or recover them from a copy '
-    + '(`shoal volume recover`). For a host folder, copy it to another node and pin its service there, or deploy the '
+    + '(`shoal volume recover`). Delete one that is set aside with `shoal volume discard`. '
+    + 'For a host folder, copy it to another node and pin its service there, or deploy the '
     + 'project without it. With --force, the node leaves anyway: the data stays on its disk, where Pods cannot use it.',
 })
 

@@ -2,6 +2,9 @@
 import { mkdir, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { persistentVolumes } from '../../../../node/client/resource-types.ts'
+import { homeOf } from '../../../../node/objects/volumes/matching.ts'
+import { isSetAside } from '../../../../node/objects/volumes/set-aside.ts'
 import { chosen, type Owner } from './owner.ts'
 import type { Step } from './steps.ts'
 
@@ -27,10 +30,22 @@ async function addNode(owner: Owner, step: Step): Promise<void> {
   model.nodes = [...model.nodes, node].toSorted()
 }
 
+/** A node does not leave while it has the data that a restore has replaced. */
+async function discardSetAside(owner: Owner, node: string): Promise<void> {
+  const { machines } = owner
+  const setAside = async (): Promise<readonly string[]> => {
+    const { items } = await machines.client.resource(persistentVolumes).list()
+    return items.filter((one) => isSetAside(one) && homeOf(one) === node).map(({ metadata }) => metadata.name ?? '')
+  }
+  for (const name of await setAside()) await machines.shoal('volume', 'discard', name, '--yes')
+  await owner.until('the discarded volumes to be deleted', async () => (await setAside()).length === 0)
+}
+
 async function removeNode(owner: Owner, step: Step): Promise<void> {
   const { machines, model } = owner
   const unpinned = model.nodes.filter((node) => node !== model.release.pinnedTo)
   const node = chosen(unpinned, step)
+  await discardSetAside(owner, node)
   await owner.insist(step, ['leave', ...machines.on(node)], async () => !(await isMember(owner, node)))
   model.nodes = model.nodes.filter((other) => other !== node)
   model.forgetRevisions(({ pinnedTo }) => pinnedTo === node)
