@@ -73,7 +73,8 @@ function forClaim(parts: ProjectParts, project: SavedProject, title: string, cop
   if (claim === undefined ? present === undefined : isMachineClaim(claim)) return undefined
   if (claim === undefined)
     throw refused(project, `${title} is deleted, but its volume is not; restore without --replace-data first`)
-  if (present === undefined) throw refused(project, `${title} has no storage yet; delete it first`)
+  if (present === undefined)
+    throw refused(project, `${title} has no storage yet; delete it first with \`shoal volume delete ${title}\``)
   if (!isOwnVolume(present) && !isImportedVolume(present))
     throw refused(project, `Shoal does not manage the volume of ${title}`)
   if (requestOf(claim) !== undefined || claim.metadata.deletionTimestamp !== undefined)

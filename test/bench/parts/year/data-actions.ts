@@ -110,9 +110,18 @@ async function expectRestored(owner: Owner): Promise<void> {
   await owner.expectRelease(...model.releases.filter(({ database }) => database === model.backup?.database))
 }
 
+/** Claims that were restored and never mounted have no storage, and `--replace-data` asks to delete them first. */
+async function deleteUnboundClaims({ machines }: Owner): Promise<void> {
+  const { items } = await machines.client.resource(persistentVolumeClaims).list({ namespace })
+  for (const { metadata } of items.filter(({ spec }) => spec?.volumeName === undefined)) {
+    await machines.shoal('volume', 'delete', `${namespace}/${metadata.name}`, '--yes')
+  }
+}
+
 /** The running project returns to its backup: it has the backup's rows, and not the row written just before. */
 async function restoreEarlier(owner: Owner, step: Step): Promise<void> {
   const { model, observer } = owner
+  await deleteUnboundClaims(owner)
   const lastRow = Math.max(...required(await observer.visit(), 'a page').rows)
   await observer.withoutVisits(async () => {
     await owner.insist(step, await restoreCommand(owner, '--replace-data'))
