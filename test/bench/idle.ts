@@ -16,8 +16,8 @@ const many = { fromPeers: 4, cpuRatio: bounds.cpuRatio * 1.5, residentMiB: 200 }
 const leaderOfManyKilobytesPerSecond = 25
 
 /** What a fresh cluster does once, such as making its first objects and giving back what starting has used, is over by then. */
-const settleMs = { full: 45_000, quick: 3_000 } as const
-const spanMs = { full: 30_000, quick: 10_000 } as const
+const settleMs = { full: 90_000, quick: 3_000 } as const
+const spanMs = { full: 60_000, quick: 10_000 } as const
 const table = 'shoal_bench'
 
 interface Reading {
