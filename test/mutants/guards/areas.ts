@@ -91,6 +91,7 @@ export const areas: readonly Area[] = [
     tests: [
       'test/node/backup/images/guards.test.ts',
       'test/node/backup/places/{guards,thinning}.test.ts',
+      'test/node/backup/policy/pruning.test.ts',
       'test/node/backup/state/{earlier,history,saving-volumes,tidying}.test.ts',
     ],
   },

@@ -89,6 +89,7 @@ describe('backup / state / earlier', () => {
     for (const day of [1, 2]) await save(day, { claim, copy: copyOf(day) })
     for (const day of [3, 4]) await save(day, carried)
     deepEqual(await lastWithData(series, { volumes: [other, carried] }), [nameOf(2)])
+    deepEqual(await lastWithData(series, { volumes: [other] }), [])
     // The other volume is current in all of them, but its project is not complete.
     deepEqual(await lastWithData(series, { volumes: [{ ...other, lack: 'late' }] }), [nameOf(2)])
     await save(5, { claim: 'elsewhere/data', lack: 'late' })
