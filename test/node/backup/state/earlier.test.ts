@@ -9,7 +9,12 @@ import type { BackupVolume } from '../../../../node/backup/file/types.ts'
 import { writeBackup } from '../../../../node/backup/file/writer.ts'
 import { backupName, clusterPrefix } from '../../../../node/backup/places/names.ts'
 import { thinOut } from '../../../../node/backup/places/thinning.ts'
-import { type BackupSeries, lastWithData, withEarlierCopies } from '../../../../node/backup/state/earlier.ts'
+import {
+  type BackupSeries,
+  discontinuedData,
+  lastWithData,
+  withEarlierCopies,
+} from '../../../../node/backup/state/earlier.ts'
 import { claimsPrefix } from '../../../../node/backup/state/objects.ts'
 import { keySecretName } from '../../../../node/copies/model/names.ts'
 import { makeSnapshot } from '../../../support/copies/fixtures.ts'
@@ -100,6 +105,18 @@ describe('backup / state / earlier', () => {
     await save(1, { ...lacking, copy: copyOf(1) })
     await save(2, lacking)
     deepEqual(await lastWithData(series, { volumes: [lacking] }), [nameOf(1)])
+  })
+
+  it('names the data of these keys that no later backup continues, without what only ties a project', async () => {
+    const lastKey = 'f'.repeat(16)
+    const keys = new Set([lastKey])
+    const named = (day: number, current: readonly BackupVolume[] = []) =>
+      discontinuedData(series, site.parts.store, { name: nameOf(day), keys }, current)
+    await save(1, { claim, copy: copyOf(1, lastKey) })
+    await save(2, lacking)
+    await save(3, { claim: 'default/machine', copy: copyOf(3, lastKey) })
+    deepEqual(await named(1, [lacking]), [claim])
+    deepEqual([await named(1, [{ claim, copy: copyOf(4) }]), await named(2), await named(3)], [[], [], []])
   })
 
   it('keeps a backup that its disk cannot read, and hides no other exception', async () => {

@@ -4,7 +4,7 @@ import { setImmediate as turn } from 'node:timers/promises'
 import { placeFailed } from '../../../../node/backup/errors.ts'
 import { Watchdog } from '../../../../node/backup/places/watchdog.ts'
 import { outputMarks } from '../../../../node/base/findings/output-marks.ts'
-import { volumesLookMs } from '../../../../node/backup/state/limits.ts'
+import { placeProbeMs, volumesLookMs } from '../../../../node/backup/state/limits.ts'
 import { saveVolumes } from '../../../../node/backup/state/saving-volumes.ts'
 import { folderVolumeName } from '../../../../node/backup/folders/volumes.ts'
 import { selectionIn } from '../../../../node/backup/volumes/selection.ts'
@@ -12,7 +12,8 @@ import { folderVolume } from '../../../../node/objects/volumes/host-folders.ts'
 import { lacksOf, subjectOf } from '../../../../node/backup/volumes/saving.ts'
 import type { Clock } from '../../../../node/base/clock.ts'
 import type { PersistentVolume } from '../../../../node/objects/generated/core-v1.ts'
-import { bindCompleted } from '../../../../node/objects/volumes/annotations.ts'
+import { bindCompleted, provisionedBy } from '../../../../node/objects/volumes/annotations.ts'
+import { rancherProvisioner } from '../../../../node/objects/volumes/imported.ts'
 import { fillingFrom } from '../../../../node/copies/model/copies.ts'
 import { bucketHolder } from '../../../../node/copies/model/names.ts'
 import type { CopyRecord } from '../../../../node/copies/model/record.ts'
@@ -20,7 +21,7 @@ import { requesting, requestsOf, tagOf } from '../../../../node/copies/model/req
 import { placeholderFor, restoringFrom } from '../../../../node/copies/model/restoring.ts'
 import { BackupSite } from './backup-site.ts'
 import { copiedVolume, makeAssignment, makeRepository, makeSnapshot } from '../../../support/copies/fixtures.ts'
-import { makeClaim, makeNode, makeVolume } from '../../../support/volumes/volume-fixtures.ts'
+import { makeClaim, makeNode, makeVolume, onNode } from '../../../support/volumes/volume-fixtures.ts'
 
 const bound = { annotations: { [bindCompleted]: 'yes' } }
 const claim = makeClaim({ volumeName: 'v' }, bound)
@@ -94,6 +95,25 @@ describe('backup / state / saving volumes', () => {
     const failed = rejects(saving, /cannot list files .* no progress for 10 minutes/)
     for (let minute = 0; minute < 20; minute++) await turn().then(() => clock.advance(60_000))
     deepEqual(probes, 3)
+    await failed
+  })
+
+  it('probes the place once a minute, and hides no exception that is not a failure of the place', async () => {
+    await site.add('nodes', makeNode('a'))
+    await site.add('persistentvolumes', copied)
+    const { clock } = site.api
+    const startMs = clock.bootMs()
+    const probedMs: number[] = []
+    site.place.list = () => {
+      probedMs.push(clock.bootMs() - startMs)
+      return Promise.reject(new TypeError('a bug'))
+    }
+    const order = { by: 'backup', to: bucketHolder, patienceMs: 3_600_000, timeoutMs: 3_600_000 }
+    const failed = rejects(saveVolumes(site.parts, site.place, order), /a bug/)
+    for (let look = 0; look < (2 * placeProbeMs) / volumesLookMs; look++) {
+      await turn().then(() => clock.advance(volumesLookMs))
+    }
+    deepEqual(probedMs, [placeProbeMs])
     await failed
   })
 
@@ -235,6 +255,11 @@ describe('backup / state / saving volumes', () => {
     ok(!isSaved({ deletionTimestamp: 'now' }))
     ok(!isSaved({}, makeVolume('v')))
     ok(!isSaved({}, makeVolume('other')))
+    const fromK3s = { annotations: { [provisionedBy]: rancherProvisioner } }
+    const folderOf = (uid: string) => ({ claimRef: { uid }, local: { path: '/data' }, nodeAffinity: onNode('a') })
+    ok(isSaved({}, makeVolume('v', folderOf('c1'), fromK3s)))
+    ok(!isSaved({}, makeVolume('v', folderOf('in k3s'), fromK3s)))
+    ok(!isSaved({}, makeVolume('v', folderOf('c1'))))
   })
 
   it('names each volume that a backup lacks', () => {
