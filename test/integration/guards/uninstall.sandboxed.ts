@@ -68,7 +68,7 @@ describe('guards / uninstall', () => {
     match(out.join('\n'), /\/var\/opt\/shoal is DELETED[^]*volumes: pvc-1\./)
     doesNotMatch((await typing('uninstall')).out.join('\n'), /DELETED|stays a node/)
     deepEqual([files.unit, files.logind, files.link, files.volume].map(isThere), [false, false, false, true])
-    deepEqual([files.networkd, files.networkManager].map(isThere), [false, false])
+    deepEqual([files.networkd, files.networkManager, files.needrestart].map(isThere), [false, false, false])
   })
 
   it('leaves its cluster first, and removes nothing if it cannot', async () => {

@@ -23,7 +23,7 @@ export const areas: readonly Area[] = [
       'node/kubelet/volumes/instant/volume-users.ts standsFor usersOf awaitStops',
     ],
     tests: [
-      'test/node/copies/rounds/{records,retired,rollback,round-guards,sending,thinning}.test.ts',
+      'test/node/copies/rounds/{marks,records,retired,rollback,round-guards,sending,thinning}.test.ts',
       'test/node/copies/controller/{plan,sweeper}.test.ts',
       'test/node/kubelet/volumes/instant/volume-users.test.ts',
       'test/node/copies/{filling/*,holding/rights,model/answers,model/copies,model/last-copies}.test.ts',
@@ -50,7 +50,7 @@ export const areas: readonly Area[] = [
   {
     name: 'rollback',
     sources: ['node/deploy/history/{plan,rollback}.ts'],
-    tests: ['test/node/deploy/history/{plan,rollback}.test.ts'],
+    tests: ['test/node/deploy/history/{plan,rollback}.test.ts', 'test/node/cli/deploying/databases.test.ts'],
   },
   {
     name: 'log-archive',
@@ -132,7 +132,7 @@ export const areas: readonly Area[] = [
       'node/deploy/rollout/ownership.ts checkNamespace readOwn',
       'node/deploy/rollout/writing.ts needsReplacing writeOrReplace remove',
     ],
-    tests: ['test/node/deploy/rollout/pruning.test.ts'],
+    tests: ['test/node/deploy/rollout/{annotations,pruning}.test.ts'],
   },
   {
     name: 'writers',

@@ -16,6 +16,7 @@ export const files = {
   link: '/usr/local/bin/shoal',
   unit: '/etc/systemd/system/shoal.service',
   logind: '/etc/systemd/logind.conf.d/zz-shoal.conf',
+  needrestart: '/etc/needrestart/conf.d/shoal.conf',
   networkd: '/etc/systemd/network/00-shoal.network',
   networkManager: '/etc/NetworkManager/conf.d/shoal.conf',
   options: '/etc/default/shoal',
@@ -68,6 +69,7 @@ export class MachineBench implements Terminal {
     for (const path of [...ownFolders, files.link]) rmSync(path, { recursive: true, force: true })
     const { program, unit, logind, options, runtime, membership, volume, edge } = files
     for (const path of [program, unit, logind, options, runtime, membership, volume, edge, callLog]) machine.write(path)
+    machine.write(files.needrestart)
     for (const path of [files.networkd, files.networkManager]) machine.write(path)
     machine.link(files.link, program)
     for (const name of ['dpkg', 'npm', 'systemctl']) machine.setProgram(name, `echo ${name} "$@" >> ${callLog}`)

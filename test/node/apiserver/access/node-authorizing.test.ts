@@ -285,6 +285,7 @@ describe('apiserver / node authorizing', () => {
     const others = [
       ...['kube-system/', 'kube-system/other', 'ns0/coredns-custom'].map((place) => `list /configmaps ${place}`),
       'patch /configmaps kube-system/coredns-custom',
+      'list /secrets kube-system/coredns-custom',
       ...followed.flatMap((kind) => ['deletecollection', 'impersonate'].map((verb) => `${verb} ${kind} /`)),
       ...[
         '/secrets',

@@ -1,7 +1,7 @@
 // Each condition of the gate before the control routes, on its own. gate.test.ts tries all routes on a real server.
 import { deepEqual, equal, rejects } from 'node:assert/strict'
 import type { Call } from '../../../../node/apiserver/call.ts'
-import { answerCommand } from '../../../../node/apiserver/commands/gate.ts'
+import { answerCommand, type GateDeps } from '../../../../node/apiserver/commands/gate.ts'
 import { serviceUnavailable } from '../../../../node/apiserver/status.ts'
 import { Storage } from '../../../../node/apiserver/storage.ts'
 import { controlPrefix } from '../../../../node/base/control.ts'
@@ -21,7 +21,7 @@ const rbac: RbacSource = {
 const admin = { name: 'admin', groups: ['system:masters'] }
 const own: ClientCertificate = { commonName: admin.name, organizations: admin.groups, expiresMs: 0 }
 
-const routes = Object.values(controlRoutes)
+const realRoutes = Object.values(controlRoutes)
 
 describe('apiserver / commands / clearance', () => {
   let agreed: SingleAgreed
@@ -33,7 +33,11 @@ describe('apiserver / commands / clearance', () => {
   })
 
   /** Of one route of each clearance and a closed one: those that run, with their arguments. */
-  async function reached(certificate: ClientCertificate | undefined, fields: Partial<Call> = {}): Promise<string> {
+  async function reached(
+    certificate: ClientCertificate | undefined,
+    fields: Partial<Call> = {},
+    routes: GateDeps['routes'] = realRoutes,
+  ): Promise<string> {
     const ran: string[] = []
     for (const [method, path] of [
       ['GET', '/status'],
@@ -78,6 +82,20 @@ describe('apiserver / commands / clearance', () => {
     const session = { cookie: '__Host-shoal-443=a.b', authorization: 'Bearer c' }
     for (const headers of [{ origin: 'https://a.test' }, { 'sec-fetch-site': 'none' }, session])
       equal(await reached(own, { headers }), '')
+  })
+
+  it("serves the dashboard's own pages only its routes, with a session and without a certificate", async () => {
+    const routes = [
+      { ...controlRoutes.status, isForDashboard: true },
+      ...realRoutes.filter((one) => one !== controlRoutes.status),
+    ]
+    const ownPage = { 'sec-fetch-site': 'same-origin' }
+    const session = { cookie: '__Host-shoal-443=a.b', authorization: 'Bearer c' }
+    const headers = { ...ownPage, ...session }
+    equal(await reached(undefined, { headers }, routes), 'status()')
+    equal(await reached(own, { headers }, routes), '')
+    for (const other of [ownPage, session, { ...session, origin: 'https://a.test' }])
+      equal(await reached(undefined, { headers: other }, routes), '')
   })
 
   it('renews no certificate without a quorum, and serves only the owner on a peer that is behind', async () => {

@@ -6,7 +6,7 @@ import { deepEqual, doesNotThrow, equal, rejects, throws } from 'node:assert/str
 import crypto from 'node:crypto'
 import { syncBuiltinESMExports } from 'node:module'
 import { mock } from 'node:test'
-import { readBackup, type Reading } from '../../../../node/backup/file/reader.ts'
+import { readBackup, readBackupHead, type Reading } from '../../../../node/backup/file/reader.ts'
 import { keyOf, newSeal, sealFrame } from '../../../../node/backup/file/sealing.ts'
 import { formatVersion } from '../../../../node/backup/file/types.ts'
 import { skippableMagic } from '../../../../node/backup/file/writer.ts'
@@ -192,5 +192,11 @@ describe('backup / file / damage', () => {
       mock.reset()
       syncBuiltinESMExports()
     }
+  })
+
+  it('reads the fields of a head that earlier releases do not write', async () => {
+    const later = { leftOut: 2, history: ['a'], rollbacks: ['b'] }
+    deepEqual(await readBackupHead(Readable.from([headOf(later)])), { ...about, ...later })
+    deepEqual(await readBackupHead(Readable.from([headOf()])), about)
   })
 })

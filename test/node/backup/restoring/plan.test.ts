@@ -57,6 +57,12 @@ describe('backup / restoring', () => {
     deepEqual(plan(view({ before: volume() })), together)
     deepEqual(plan(view({ before: volume(onMachine('here')) })), together)
     deepEqual(plan(view({ now: volume({ persistentVolumeReclaimPolicy: 'Retain' }), isSameCluster: true })), together)
+    // Shoal never deletes the folder of a volume from k3s.
+    const fromK3s = {
+      ...volume({ ...onMachine('here'), local: { path: '/data' } }),
+      metadata: { name: 'pv-1', annotations: { 'pv.kubernetes.io/provisioned-by': 'rancher.io/local-path' } },
+    }
+    deepEqual(plan(view({ before: fromK3s, isSameCluster: true })), together)
     deepEqual(plan(view({ before: volume(onMachine('lost')) })), [
       [claimKey],
       undefined,

@@ -2,6 +2,7 @@
 import { deepEqual, equal, rejects } from 'node:assert/strict'
 import type { BackupVolume } from '../../../../node/backup/file/types.ts'
 import { kinshipOf } from '../../../../node/backup/restoring/order.ts'
+import { pinsOf } from '../../../../node/backup/restoring/pins.ts'
 import { placeOf } from '../../../../node/backup/restoring/staying.ts'
 import { placeSecretFor } from '../../../../node/backup/state/place-secrets.ts'
 import { isForData, RestoredData } from '../../../../node/backup/state/restoring-data.ts'
@@ -13,7 +14,7 @@ import { featureLevelKey } from '../../../../protocol/state/rows.ts'
 import { project } from '../folders/fixtures.ts'
 import { BackupSite } from './backup-site.ts'
 import { copiedVolume, makeSnapshot, testKey } from '../../../support/copies/fixtures.ts'
-import { makeClaim, makeNode, makeUser } from '../../../support/volumes/volume-fixtures.ts'
+import { importedVolume, makeClaim, makeNode, makeUser, makeVolume } from '../../../support/volumes/volume-fixtures.ts'
 
 const claimKey = '/registry/core/persistentvolumeclaims/default/data'
 const secretKey = (name: string): string => `/registry/core/secrets/kube-system/${name}`
@@ -38,6 +39,7 @@ describe('backup / state / restoring data', () => {
       { claim: 'other/data', lack: 'late' },
       { claim: 'default/data', copy },
     ],
+    { nodes = [] as string[], head = {} } = {},
   ) {
     const wanted = { [claimKey]: makeClaim({ volumeName: 'v' }), ...more }
     const objects: { readonly [key: string]: JsonObject } = JSON.parse(
@@ -51,7 +53,7 @@ describe('backup / state / restoring data', () => {
       encrypted: undefined,
     }))
     const backup = {
-      head: { cluster: 'c', revision: 1, objects: 1, made: '', newest: '' },
+      head: { cluster: 'c', revision: 1, objects: 1, made: '', newest: '', ...head },
       entries,
       keys: undefined,
       volumes,
@@ -62,6 +64,7 @@ describe('backup / state / restoring data', () => {
       peer: 'here',
       nowMs: 0,
       source: { to: site.directory },
+      nodes,
       wantsNewest: false,
       listSnapshots: async () => [],
       open: ({ object }) => object,
@@ -69,8 +72,9 @@ describe('backup / state / restoring data', () => {
     const candidates = entries
       .filter(({ key }) => key in wanted)
       .map(({ key, object }) => ({ key, object, place: placeOf(key), ...kinshipOf(object) }))
-    const keys = (await data.find(candidates)).map(({ key }) => key)
-    return { data, keys, filled: data.described([claimKey]).map(({ claim }) => claim) }
+    const found = await data.find(candidates)
+    const keys = found.map(({ key }) => key)
+    return { data, found, keys, filled: data.described([claimKey]).map(({ claim }) => claim) }
   }
 
   it('brings the key of a copy once, and never over the one that is there', async () => {
@@ -154,5 +158,48 @@ describe('backup / state / restoring data', () => {
       data.restoreImages(() => Promise.reject(new Error('no runtime')), true),
       /no runtime/,
     )
+  })
+
+  it("says that a volume begins empty only if a backup with volumes has left out one of Shoal's or k3s's", async () => {
+    const notesOf = async (volume: object | undefined, head: object = { volumes: { saved: 0, lacking: 0 } }) => {
+      const more = volume === undefined ? {} : { '/registry/core/persistentvolumes/v': volume }
+      return (await restore(more, [], { head })).data.notes.length
+    }
+    deepEqual([await notesOf(copiedVolume({})), await notesOf(importedVolume())], [1, 1])
+    deepEqual(
+      [await notesOf(makeVolume('v')), await notesOf(undefined), await notesOf(copiedVolume({}), {})],
+      [0, 0, 0],
+    )
+  })
+
+  describe('with a node that replaces another', () => {
+    const podKey = '/registry/core/pods/default/web'
+    const { metadata, spec } = makeUser('data')
+    const pinnedTo = (...values: string[]) => {
+      const matchExpressions = [{ key: 'kubernetes.io/hostname', operator: 'In', values }]
+      const required = { nodeSelectorTerms: [{ matchExpressions }] }
+      return { ...spec, affinity: { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: required } } }
+    }
+
+    /** The nodes that the Pod is pinned to, the node of its claim, and how many notes say so. */
+    async function outcome(pod: object): Promise<unknown> {
+      const { data, found } = await restore({ [podKey]: pod }, undefined, { nodes: ['old=new'] })
+      const ofClaim = data.of(claimKey)
+      const pins = pinsOf('core/pods', found.find(({ key }) => key === podKey)?.object ?? {})
+      return [pins, ofClaim !== undefined && 'copy' in ofClaim && ofClaim.node, data.folders.notes.length]
+    }
+    beforeEach(() => site.add('nodes', makeNode('new')))
+
+    it('pins a workload and its claim to the new node, and says so', async () => {
+      deepEqual(await outcome({ metadata, spec: pinnedTo('old') }), [['new'], 'new', 1])
+    })
+
+    it('leaves the claim to the scheduler if the pin stays, names several nodes, or is that of an owner', async () => {
+      const ownerReferences = [{ apiVersion: 'apps/v1', kind: 'ReplicaSet', name: 'web', uid: 'owner' }]
+      const owned = { metadata: { ...metadata, ownerReferences }, spec: pinnedTo('old') }
+      deepEqual(await outcome({ metadata, spec: pinnedTo('other') }), [['other'], undefined, 0])
+      deepEqual(await outcome({ metadata, spec: pinnedTo('old', 'other') }), [['new', 'other'], undefined, 0])
+      deepEqual(await outcome(owned), [['new'], undefined, 0])
+    })
   })
 })

@@ -215,6 +215,24 @@ describe('copies / rounds / rollback', () => {
     deepEqual(rollbackCauses(bench.volume, nowMs()), [])
   })
 
+  it('tells by the rounds what a disk has lost, if the record has no time of its mark', async () => {
+    await rounds(1)
+    const newer = await setBack('disk')
+    const { markedAt: _time, ...record } = JSON.parse(bench.volume.metadata.annotations?.[recordAnnotation] ?? '')
+    await annotate({ [recordAnnotation]: JSON.stringify(record) })
+    await rounds(1)
+    deepEqual([spared().length, copyBeforeRollback(bench.volume, nowMs())?.id], [2, newer])
+  })
+
+  it('does not take a second rollback of the cluster for the first', async () => {
+    await rounds(1)
+    await setBack('cluster')
+    await rounds(1)
+    await setBack('cluster')
+    await rounds(1)
+    equal(copiesBeforeRollbacks(bench.volume, nowMs()).length, 2)
+  })
+
   it('counts a rollback once that two holders show at different times', async () => {
     const both = { holders: ['b', 'c'] }
     await rounds(1, both)

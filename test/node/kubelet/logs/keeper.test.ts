@@ -9,7 +9,7 @@ import { namespaces, pods } from '../../../../node/client/resource-types.ts'
 import { readHistory } from '../../../../node/kubelet/logs/history.ts'
 import { makeRecord, parseRecord } from '../../../../node/kubelet/logs/record.ts'
 import { entryTexts, type KubeletEntry } from '../../../../node/objects/logs/history.ts'
-import { oneOffLabel } from '../../../../node/objects/pods/projects.ts'
+import { oneOffLabel, serviceLabel, sharedNetworkAnnotation } from '../../../../node/objects/pods/projects.ts'
 import { FakeApi } from '../../../support/api/fake-api.ts'
 import { eventually } from '../../../support/eventually.ts'
 import { lineAt, LogBench, timeAt } from '../../../support/kubelet/log-bench.ts'
@@ -74,6 +74,27 @@ describe('kubelet / logs / keeper', function () {
     deepEqual(await read({ container: 'proxy' }), ['sidecar'])
     deepEqual(await read({ namespace: 'other' }), [])
     for (const container of ['main', 'proxy']) deepEqual(await read({ namespaceUid: 'newer', container }), [])
+  })
+
+  it('finds each service of a Pod with a shared network by its own name, also in the archive', async () => {
+    const containers = ['vpn', 'app'].map((name) => ({ name, image: name }))
+    const annotations = { [sharedNetworkAnnotation]: '{}' }
+    const shared = bench.addPod('shared', { labels: { [serviceLabel]: 'vpn' }, annotations }, { containers })
+    const plain = bench.addPod('plain', { labels: { [serviceLabel]: 'web' } }, { containers })
+    for (const [pod, second] of [
+      [shared, 1],
+      [plain, 3],
+    ] as const) {
+      bench.write(pod, lineAt(second, `${pod.metadata.name} vpn`), 'vpn/0.log')
+      bench.write(pod, lineAt(second + 1, `${pod.metadata.name} app`), 'app/0.log')
+    }
+    const ofServices = () =>
+      Promise.all(['vpn', 'app', 'web'].map((name) => read({ labelSelector: `${serviceLabel}=${name}` })))
+    const expected = [['shared vpn'], ['shared app'], ['plain vpn']]
+    deepEqual(await ofServices(), expected)
+    for (const name of ['shared', 'plain']) await bench.keeper.removePod(name)
+    bench.restart()
+    deepEqual(await ofServices(), expected)
   })
 
   it('archives a Pod that was deleted while the daemon was down, once nothing of it runs', async () => {

@@ -20,6 +20,7 @@ async function isAwaited({
   api = new FakeApi(),
   hostPath = '',
   persistentName = '',
+  folder = own.folder,
 }): Promise<boolean> {
   if (bound !== '') api.put('/api/v1/namespaces/default/persistentvolumeclaims', makeClaim({ volumeName: bound }))
   const { metadata, spec } = makeUser('data', 'a')
@@ -43,7 +44,8 @@ async function isAwaited({
     groupOf: async () => undefined,
   }
   try {
-    await awaitStops(deps, hostPath === '' ? own : { ...own, folder: hostPath, isHostPath: true }, AbortSignal.abort())
+    const volume = hostPath === '' ? { ...own, folder } : { ...own, folder: hostPath, isHostPath: true }
+    await awaitStops(deps, volume, AbortSignal.abort())
     return false
   } catch (error) {
     // Only a pause looks at the signal.
@@ -65,6 +67,7 @@ describe('kubelet / volumes / instant / volume users', () => {
   it('waits for a Pod that writes in or above a host folder', async () => {
     const folders = ['/srv', '/srv/shop/uploads', '/srv/shop2']
     deepEqual(await Promise.all(folders.map((hostPath) => isAwaited({ hostPath }))), [true, true, false])
+    equal(await isAwaited({ folder: '/srv/shop/volumes/v' }), false)
   })
 
   it('does not take a volume for unused because the API is away', async () => {
