@@ -252,7 +252,7 @@ export const areas: readonly Area[] = [
       'node/apiserver/http/front.ts guarded:isDashboard guarded:refuseProxied guarded:isLongRunning',
       'node/apiserver/handler.ts authorize authorizeClient',
     ],
-    tests: ['test/node/apiserver/http/filters.test.ts'],
+    tests: ['test/node/apiserver/http/filters.test.ts', 'test/node/apiserver/handler.test.ts'],
   },
   {
     name: 'dashboard',

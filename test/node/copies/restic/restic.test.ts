@@ -63,7 +63,8 @@ describe('copies / restic / restic', () => {
   it('calls a copy damaged only if the cause is not on this machine', async () => {
     await rejects(running('echo pack is damaged >&2; exit 1').check(0), copyDamaged.is)
     match(lastArguments(), /--read-data-subset=1\//)
-    for (const script of ['exit 126', 'exit 1', 'echo no space left >&2; exit 1'])
+    const ofThisMachine = ['exit 126', 'exit 1', 'echo no space left >&2; exit 1']
+    for (const script of [...ofThisMachine, 'echo denied >&2; exit 126', 'echo unknown flag >&2; exit 1'])
       await rejects(running(script).check(), resticFailed.is)
     match(lastArguments(), /check --quiet\n/)
     await rejects(running('exit 1', AbortSignal.abort()).check(), { name: 'AbortError' })

@@ -131,6 +131,7 @@ describe('deploy / convert / labels', () => {
   it('closes routes on a node that does not know its annotations', async () => {
     // Such a node judges them by their names alone.
     for (const key of [middlewaresAnnotation, closedAnnotation]) equal(objectionTo(`${key}2`, '{}')?.closes, 'paths')
+    equal(objectionTo(closedAnnotation, 'a label is unknown')?.why, 'says that a label is unknown')
     for (const value of [
       '[]',
       '{"newer":true}',

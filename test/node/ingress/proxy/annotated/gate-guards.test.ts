@@ -1,5 +1,5 @@
 // Each guard of the gate on its own, without sockets: the gate's answer, or that it has delivered the request.
-import { PassThrough } from 'node:stream'
+import { PassThrough, Readable } from 'node:stream'
 import { deepEqual, equal, match } from 'node:assert/strict'
 import { admissionEdits, isAddressAllowed } from '../../../../../node/ingress/proxy/annotated/access.ts'
 import { Rates, UnderWay } from '../../../../../node/ingress/proxy/annotated/counting.ts'
@@ -46,7 +46,9 @@ describe('ingress / proxy / annotated / gate guards', () => {
   let gate: Gate
   /** What the server for authentication says to the next questions. */
   let answers: (number | BackendFailure)[]
-  let asked: (Manner & { readonly headers: readonly string[]; readonly address: string })[]
+  let asked: (Manner & { readonly headers: readonly string[]; readonly address: string; readonly port: number })[]
+  /** The body of its answers. */
+  let page: string
   let outcome: PromiseWithResolvers<string>
   let details: string
 
@@ -94,15 +96,17 @@ describe('ingress / proxy / annotated / gate guards', () => {
 
   beforeEach(() => {
     asked = []
+    page = ''
     gate = new Gate({
       current: (target) => target,
       ownPorts: () => new Set([80, 443]),
-      ask(sent, { address }, manner, asker) {
-        asked.push({ ...manner, headers: sent.headers, address })
+      ask(sent, { address, port }, manner, asker) {
+        asked.push({ ...manner, headers: sent.headers, address, port })
         const status = answers.shift() ?? 'broken'
         const headers = ['X-User', 'ann', 'X-Private', '1', 'Set-Cookie', 'session']
+        const passTo = (sink: NodeJS.WritableStream): void => void Readable.from([Buffer.from(page)]).pipe(sink)
         if (typeof status === 'string') asker.failed(status)
-        else asker.answered({ status, headers, message: '', hasBody: false, passTo: () => {}, drop: () => {} })
+        else asker.answered({ status, headers, message: '', hasBody: false, passTo, drop: () => {} })
         return () => {}
       },
       deliver(_exchange, { target }) {
@@ -180,6 +184,36 @@ describe('ingress / proxy / annotated / gate guards', () => {
     const signIn = external({ signIn: '/login' })
     deepEqual([await passWith([401], signIn), await passWith([403], signIn)], ['302', '403'])
     equal(await passWith([403], { ...external(), realm, satisfiesAny: true }), '401')
+  })
+
+  it('gives the backend the password and the user only as a middleware says, and no user that nobody checked', () => {
+    const sent = ['Authorization', `Basic ${btoa('ann:secret')}`]
+    const editsOf = (policy: Partial<Policy>) =>
+      admissionEdits({ ingress: '', ...policy }, { headers: [], cookies: [] }, sent)
+    const middlewares = { userHeader: 'x-name' }
+    deepEqual(editsOf({ realm, middlewares: { keepsAuthorization: true } })[0]?.remove, [])
+    deepEqual(editsOf({ realm, middlewares })[1], { set: [['x-name', 'ann']], add: [], remove: [] })
+    deepEqual(editsOf({ realm, middlewares, satisfiesAny: true })[1], { set: [], add: [], remove: ['x-name'] })
+    equal(editsOf({ ...external(), middlewares }).length, 1)
+  })
+
+  it("relays the server's refusals of up to 256 KiB, and aborts if the client cannot get one", async () => {
+    const relaying = { ...external(), middlewares: { relaysRefusals: true } }
+    deepEqual([await passWith([299], relaying), await passWith([300], relaying)], ['delivered', '300'])
+    page = 'x'.repeat(256 * 1_024)
+    equal(await passWith([403], relaying), '403')
+    page += 'x'
+    equal(await passWith([403], relaying), '500')
+    page = ''
+    equal(
+      await passWith([403], relaying, { answerWhole: () => false, abort: () => outcome.resolve('aborted') }),
+      'aborted',
+    )
+  })
+
+  it('asks the port of the URL if the Service does not list it', async () => {
+    await passWith([200], external({ port: 9091, isUnlistedPort: true }))
+    equal(asked[0]?.port, 9091)
   })
 
   it("passes on only the server's headers that are named, and neither forged ones nor the password", async () => {
