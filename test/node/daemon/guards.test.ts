@@ -79,7 +79,9 @@ describe('daemon / guards', () => {
       status: () => status,
       peers: () => table,
       keys: { formerAuthorities: () => former },
-      survivors: { sight: () => ({ name: 'self', voters: ['id-peer'], misses: ['id-peer', 'id-guest'] }) },
+      survivors: {
+        sight: () => ({ name: 'self', voters: ['id-peer', 'id-follower'], misses: ['id-peer', 'id-guest'] }),
+      },
     })
     deepEqual(guards.catchUp(), { node: 'self', absent: ['peer'] })
     const writes = [putJson(featureLevelKey, 5), putJson(peerKeyOf('id-peer'), recordOf('peer'))]

@@ -9,6 +9,7 @@ import type { Deployment } from '../../../../node/objects/generated/apps-v1.ts'
 import type { JsonObject } from '../../../../node/objects/json.ts'
 import { recordName } from '../../../../node/objects/pods/project-record.ts'
 import { managerLabel, projectLabel, webPortName } from '../../../../node/objects/pods/projects.ts'
+import { machineClaimSource } from '../../../../node/objects/volumes/host-folders.ts'
 import { onNode } from '../../../support/volumes/volume-fixtures.ts'
 import { copy, savedObject, savedProject } from './saved-project.ts'
 
@@ -76,6 +77,23 @@ describe('backup / projects / clone plan', () => {
       ['Service test', 'Deployment test'],
     )
     doesNotMatch(JSON.stringify(plan.objects), /hostPort|nodePort|externalIPs|LoadBalancer|on-peers/)
+  })
+
+  it('keeps only the safe sysctls, and adds no security context', () => {
+    const sysctls = ['net.ipv4.ip_local_port_range', 'net.core.somaxconn'].map((name) => ({ name, value: '1' }))
+    deepEqual(podOf(cloneOf([web({ securityContext: { sysctls } })]))?.securityContext, {
+      sysctls: sysctls.slice(0, 1),
+    })
+    equal(podOf(cloneOf([web({})]))?.securityContext, undefined)
+  })
+
+  it('keeps the annotation of the claim that ties a project to its node, and of no other', () => {
+    const annotations = { 'shoal.dev/source': machineClaimSource }
+    const claims = ['machine', 'data'].map((name) =>
+      savedObject('core/persistentvolumeclaims', name, { metadata: { annotations } }),
+    )
+    const kept = cloneOf(claims).volumes.map(({ claim }) => claim.metadata.annotations)
+    deepEqual(kept, [annotations, undefined])
   })
 
   it('mounts claims in place of a host folder and of the folders within it', () => {

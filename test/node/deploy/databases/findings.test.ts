@@ -215,6 +215,8 @@ describe('deploy / databases / findings', () => {
   it('takes only a server that runs its present template as proof of the version', () => {
     for (const status of [{ observedGeneration: 1 }, { replicas: 2, updatedReplicas: 1 }])
       match(said(on('postgres:16'), on('postgres:17'), { readyReplicas: 1, ...status }), /^likely: db is not running/)
+    const stopped = on('postgres:16', { deploy: { replicas: 0 } })
+    match(said(stopped, on('postgres:17'), { readyReplicas: 1 }), /^likely: db is not running/)
     const everywhere = { deploy: { mode: 'global' }, volumes: [`/srv/db:${targets.postgres}`] }
     const [old, next] = [on('postgres:16', everywhere), on('postgres:17', everywhere)]
     match(said(old, next, { numberReady: 1 }), /^certain/)
