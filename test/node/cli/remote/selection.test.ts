@@ -111,11 +111,24 @@ describe('cli / remote / selection', () => {
     match(said.join(), /^warning: using the local cluster, because KUBECONFIG names no file/)
   })
 
+  it('warns of a missing KUBECONFIG only if there is a local cluster, and none of its files exists', async () => {
+    const warnings = () => select('volume purge').then(() => said.length)
+    const missing = join(command.directory, 'missing')
+    listed = missing
+    deepEqual(await warnings(), 0)
+    installDaemon()
+    deepEqual(await warnings(), 1)
+    exportKubeconfig(near)
+    listed = `${missing}:${listed}`
+    deepEqual(await warnings(), 0)
+  })
+
   it('a script must name one of two clusters to delete a volume', async () => {
     await startYard()
     exportKubeconfig(far)
     await rejects(select('volume delete', undefined, { yes: true }), /no cluster was chosen: pass --context/)
     deepEqual(await select('volume delete', undefined, { context: 'far' }), { context: 'far' })
+    deepEqual(await select('volume delete', '1'), { context: 'test' }, 'a person is asked')
   })
 
   it('`shoal up` comes before ~/.kube/config, as it always has', async () => {

@@ -12,6 +12,7 @@ describe('objects / team / risks', () => {
     for (const grant of [...system, ...homes, ...others, 'folder=/etc/passwd'])
       match(grantRisks([grant]).join(), /to root on the nodes$/, grant)
     match(grantRisks(['host-network']).join(), /bypasses the network policies/)
+    match(grantRisks(['sysctl=net.ipv4.ip_forward']).join(), /can bypass the network policies/)
   })
 
   it('is silent about data, devices and ports', () => {
