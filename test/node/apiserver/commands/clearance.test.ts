@@ -86,7 +86,7 @@ describe('apiserver / commands / clearance', () => {
 
   it("serves the dashboard's own pages only its routes, with a session and without a certificate", async () => {
     const routes = [
-      { ...controlRoutes.status, isForDashboard: true },
+      { ...controlRoutes.status, isForDashboard: true as const },
       ...realRoutes.filter((one) => one !== controlRoutes.status),
     ]
     const ownPage = { 'sec-fetch-site': 'same-origin' }
