@@ -103,9 +103,11 @@ describe('integration / kubelet on containerd', function () {
     stubs.defer(() => mock.restoreAll())
     const [lists, stats] = [mock.method(runtime, 'listContainers'), mock.method(runtime, 'listContainerStats')]
     const figures = /^container_memory_working_set_bytes\{[^}]*pod="idle"[^}]*\} [1-9]/m
-    await eventually('its figures', async () => figures.test((await ask('/metrics/resource')).text), 30_000)
-    equal(stats.mock.callCount(), 0)
+    const isMeasured = async () => figures.test((await ask('/metrics/resource')).text)
+    // Without root, figures are sums of processes. Unlike a daemon, this kubelet is not in the runtime's PID namespace.
+    if (!containerd.rootless) await eventually('its figures', isMeasured, 30_000)
     await eventually('an empty list', () => lists.mock.calls.some((call) => call.arguments[0] === 'none'), 30_000)
+    equal(stats.mock.callCount(), 0)
     const [container] = await runtime.listContainers((await pod('idle'))?.metadata.uid)
     containerd.exec('sh', '-c', `kill -KILL ${await runtime.containerPid(container?.id ?? '')}`)
     await until('the crash', 'idle', (found) => found.status?.phase === 'Failed')
