@@ -61,6 +61,7 @@ describe('e2e / compose / real machines', function () {
     const invitation = (await machines.type('office-1', 'shoal token create')).trim()
     match(await machines.type('office-2', `shoal join ${invitation}`), /is a node of the cluster/)
     kubectl = await machines.kubectl('office-1')
+    await kubectl.ok(['wait', '--for=create', 'node/office-2', '--timeout=60s'])
     await kubectl.ok(['wait', '--for=condition=Ready', 'node/office-1', 'node/office-2', '--timeout=60s'])
   })
 
