@@ -52,7 +52,8 @@ export async function runLoad(options: LoadOptions, call: Call): Promise<LoadRes
     for (let turn = 0; ; turn++) {
       const dueMs = everyMs === undefined ? performance.now() : firstMs + turn * everyMs
       if (dueMs >= untilMs || turn >= turns) return
-      if (dueMs > performance.now()) await new Promise((resolve) => setTimeout(resolve, dueMs - performance.now()))
+      const earlyMs = dueMs - performance.now()
+      if (earlyMs > 0) await new Promise((resolve) => setTimeout(resolve, earlyMs))
       try {
         await call(number, turn)
         const answeredMs = performance.now()

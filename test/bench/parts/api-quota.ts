@@ -34,7 +34,7 @@ async function prepare(side: Side, name: string, hard: object | undefined): Prom
 /** Measures in namespaces of its own, and deletes them. */
 export async function quotaFigures(
   side: Side,
-  { pods, rounds }: ApiSize,
+  { pods, noisyRounds: rounds }: ApiSize,
   say: (line: string) => void,
 ): Promise<readonly Figure[]> {
   const names = { free: `${namespace}-free`, roomy: `${namespace}-roomy`, tight: `${namespace}-tight` }
@@ -54,8 +54,9 @@ export async function quotaFigures(
     ours: creating(await prepare(side, names.roomy, roomy)),
     baseline: creating(await prepare(side, names.free, undefined)),
   }
-  // The side that goes first would pay for a cold daemon, which is in the other's favour.
+  // The first round would pay for cold code, on either side.
   await sides.baseline(rounds)
+  await sides.ours(rounds)
   const turns = await inTurns(rounds, sides)
   const name = `create under a quota, ${clients} clients`
   say(

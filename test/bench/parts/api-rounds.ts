@@ -21,8 +21,8 @@ import { type Stage, stages } from './api-stages.ts'
 export interface ApiSize {
   readonly pods: number
   readonly rounds: number
-  /** A few changes determine the p99 of a round, so the ratios of single rounds differ fourfold. */
-  readonly watchRounds: number
+  /** For the watches and the quota, whose ratios differ between rounds by more than the margin of their bounds. */
+  readonly noisyRounds: number
   readonly spanMs: number
   /** Until memory is read: after the Pods were created, and after they were changed. */
   readonly settleMs: number
@@ -31,8 +31,8 @@ export interface ApiSize {
 
 /** Without `--quick`, and with it. */
 export const apiSizes: { readonly full: ApiSize; readonly quick: ApiSize } = {
-  full: { pods: 10_000, rounds: 3, watchRounds: 11, spanMs: 4_000, settleMs: 10_000, restMs: 60_000 },
-  quick: { pods: 1_000, rounds: 1, watchRounds: 1, spanMs: 1_000, settleMs: 1_000, restMs: 1_000 },
+  full: { pods: 10_000, rounds: 3, noisyRounds: 11, spanMs: 4_000, settleMs: 10_000, restMs: 60_000 },
+  quick: { pods: 1_000, rounds: 1, noisyRounds: 1, spanMs: 1_000, settleMs: 1_000, restMs: 1_000 },
 }
 
 /** `share` is the part of all Pods that so many clients create; the last create what is left. */
@@ -222,9 +222,9 @@ class Rounds {
   }
 
   async watches(): Promise<void> {
-    const { watchRounds, spanMs } = this.#size
+    const { noisyRounds, spanMs } = this.#size
     for (const { key, watchers, perSecond } of watches.filter((one) => this.#only.includes(one.key))) {
-      const turns = await this.#inTurns(watchRounds, (side) =>
+      const turns = await this.#inTurns(noisyRounds, (side) =>
         watchP99Ms(side, { watchers, perSecond, durationMs: spanMs, numberOf: this.#anyPod }),
       )
       this.#add(key, `${watchers} watchers, ${perSecond} changes/s: until each has it, p99`, 'ms', turns)
