@@ -8,7 +8,7 @@ import { rootless } from '../support/clusters/cluster.ts'
 import { edgePids } from '../support/clusters/edge-processes.ts'
 import { eventually } from '../support/eventually.ts'
 import { Kubectl } from '../support/kubectl.ts'
-import { DistantVisitor } from '../support/network/distant-visitor.ts'
+import { DistantVisitor, visitorAddress } from '../support/network/distant-visitor.ts'
 import { BenchCluster, describeLoad } from './cluster.ts'
 import { answer, benchOptions, count, type Figure, shown } from './figures.ts'
 import { writeCertificate } from './parts/https-rounds.ts'
@@ -52,6 +52,10 @@ async function visitFigures(bench: Bench, stages: readonly string[]): Promise<re
   try {
     const figures: Figure[] = []
     for (const [, row] of rows) figures.push(...(await row({ ...bench, proxies, visitor, rounds: bench.size.rounds })))
+    // The last FIN is still on the line. Without it, the proxy keeps the connection until its timeouts, and the edge
+    // process that `crowdFigures` replaces waits for that.
+    const connections = () => bench.programs.run('ss', '-Htn', 'state', 'established', 'dst', visitorAddress)
+    await eventually("the end of the visitor's connections", async () => (await connections()).trim() === '')
     return figures
   } finally {
     visitor.stop()

@@ -17,6 +17,8 @@ export interface Distance {
 
 /** Where the visitor reaches the server. */
 export const serverAddress = '192.0.2.1'
+/** Where the server sees the visitor. */
+export const visitorAddress = '192.0.2.2'
 
 const entering = (pid: number | undefined): readonly string[] => ['-t', String(pid), '-n']
 
@@ -41,7 +43,7 @@ export class DistantVisitor {
       ip link set ${device} up
       tc qdisc add dev ${device} root tbf rate ${distance.megabitsPerSecond}mbit burst 128k latency 100ms`
     try {
-      run(carrier.pid, `ip link set server netns ${serverPid} ${setUp('visitor', '192.0.2.2')}`)
+      run(carrier.pid, `ip link set server netns ${serverPid} ${setUp('visitor', visitorAddress)}`)
       run(serverPid, setUp('server', serverAddress))
     } catch (error) {
       carrier.kill()
