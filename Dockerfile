@@ -1,7 +1,7 @@
 # A peer in a container: the same daemon, with a containerd of its own for real Pods inside. docs/containers.md tells how the
-# peers find each other. The base needs Debian bookworm's packages, Node 24 and npm; where no image registry is in reach,
-# node/cli/container/debian-base.sh makes such a base, to be named by --build-arg BASE=...
-ARG BASE=node:24-bookworm-slim
+# peers find each other. The base needs Debian bookworm's packages, Node 26 and npm; where no image registry is
+# in reach, node/cli/container/debian-base.sh makes such a base, to be named by --build-arg BASE=...
+ARG BASE=node:26-bookworm-slim
 FROM ${BASE} AS packages
 RUN apt-get update \
  && apt-get install -y --no-install-recommends ca-certificates containerd runc containernetworking-plugins nftables iproute2 socat conntrack busybox-static procps \

@@ -6,7 +6,7 @@ services:
     build:
       context: .
       args:
-        BASE: ${SHOAL_BASE:-node:24-bookworm-slim}
+        BASE: ${SHOAL_BASE:-node:26-bookworm-slim}
     # What a peer does that a container may not by itself: mounts and namespaces of Pods; bridges, tunnels and nftables.
     cap_add: [SYS_ADMIN, NET_ADMIN]
     security_opt: ["apparmor:unconfined", "seccomp:unconfined"]

@@ -3,7 +3,7 @@
 import { rm } from 'node:fs/promises'
 import { createServer } from 'node:net'
 import type { Server as SocketServer, Socket } from 'node:net'
-import { Duplex } from 'node:stream'
+import { compose } from 'node:stream'
 import { Server, ServerCredentials, status as codes } from '@grpc/grpc-js'
 import type { ServerUnaryCall, sendUnaryData } from '@grpc/grpc-js'
 import type protobuf from 'protobufjs'
@@ -28,7 +28,7 @@ export class RpcServer {
     this.#listener = createServer((socket) => {
       this.#sockets.add(socket)
       socket.once('close', () => this.#sockets.delete(socket))
-      injector.injectConnection(Duplex.from({ readable: socket.pipe(new PathAuthority()), writable: socket }))
+      injector.injectConnection(compose(socket, new PathAuthority()))
     })
   }
 

@@ -14,7 +14,8 @@ emulator_options=()
 clock_divisor=1
 
 base=(systemd-sysv systemd-resolved udev dbus openssh-server procps kmod ca-certificates iproute2)
-for_shoal=(containerd runc containernetworking-plugins nftables conntrack socat wireguard-tools wireguard-go restic rsync)
+for_shoal=(containerd runc containernetworking-plugins nftables conntrack socat wireguard-tools wireguard-go restic
+  rsync libatomic1)
 # `packages` are installed, and `offered` are in a repository on the machine's own disk.
 case $system in
   prepared)

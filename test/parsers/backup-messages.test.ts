@@ -1,6 +1,6 @@
 // Properties of the messages between a node and the command that serves a backup folder.
 import { deepEqual, equal, rejects } from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   decodeMessages,
   encodeMessage,

@@ -1,6 +1,6 @@
 // Properties of CEL from the text to the value, and expressions that are expensive to read.
 import { deepEqual, equal, ok, throws } from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { estimateCost } from '../../node/cel/estimate.ts'
 import { compileExpression } from '../../node/cel/expression.ts'
 import { kubernetesFunctions } from '../../node/cel/library/kubernetes.ts'

@@ -1,6 +1,6 @@
 // Properties of the schedules of CronJobs.
 import { equal, notEqual, ok } from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { parseSchedule } from '../../node/objects/cron.ts'
 import { choice, forMutations, sequence, several } from './inputs.ts'
 import { forAll, itHolds } from './properties.ts'

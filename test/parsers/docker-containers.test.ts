@@ -1,6 +1,6 @@
 // Properties of the reader of Docker's config.v2.json, whose format Docker does not promise to keep.
 import { deepEqual, equal, ok } from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { containerIn } from '../../node/kubelet/docker/survey.ts'
 import { awkwardText } from './inputs.ts'
 import { forAll, itHolds } from './properties.ts'

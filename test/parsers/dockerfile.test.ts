@@ -1,6 +1,6 @@
 // Properties of the reader of Dockerfiles, and inputs that are expensive for it.
 import { deepEqual, equal, match, ok, throws } from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { type ImageFacts, imageFacts } from '../../node/deploy/compose/dockerfile.ts'
 import { invalidProject } from '../../node/deploy/compose/errors.ts'
 import { awkwardText, choice, digits, forMutations, sequence, several, unlessRefused, variableName } from './inputs.ts'

@@ -1,6 +1,6 @@
 // Properties of the three formats of env files: that of Compose, its raw one, and that of `fileKeyRef`.
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { type EnvFile, parseEnvFile, parseRawEnvFile } from '../../node/deploy/compose/dotenv.ts'
 import { invalidProject } from '../../node/deploy/compose/errors.ts'
 import { containerConfigFailed } from '../../node/kubelet/errors.ts'

@@ -1,6 +1,6 @@
 // Properties of both grammars of durations.
 import { equal, ok } from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { durationMs, goDurationMs, goDurationNs, inSingleUnit, secondsOrDurationMs } from '../../node/base/durations.ts'
 import { choice, digits, forMutations, sequence, several } from './inputs.ts'
 import { forAll, itHolds } from './properties.ts'

@@ -1,6 +1,6 @@
 // Properties of the reader of htpasswd files and of the hashes in them.
 import { deepEqual, equal } from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { hashSync } from 'bcryptjs'
 import { encrypt } from 'unixcrypt'
 import { usersIn } from '../../node/ingress/model/ingress/htpasswd.ts'

@@ -1,7 +1,7 @@
 // Properties of what the ingress proxy reads from clients itself: PROXY headers, TLS server names and targets.
 import { deepEqual, equal, ok } from 'node:assert/strict'
 import { isIP } from 'node:net'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { readServerName } from '../../node/ingress/proxy/doors/client-hello.ts'
 import { readProxyHeader } from '../../node/ingress/proxy/doors/proxy-protocol.ts'
 import { RawTargets } from '../../node/ingress/proxy/doors/raw-targets.ts'

@@ -1,6 +1,6 @@
 // Properties of the ingress proxy's reader of responses, for bytes that are not well formed.
 import { deepEqual } from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { ResponseReader } from '../../node/ingress/proxy/responses.ts'
 import { responseByNode } from '../support/ingress/node-parsers.ts'
 import { bytesOf, choice, cutAt, forMutations, prototypeKey, sequence, several } from './inputs.ts'

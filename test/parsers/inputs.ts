@@ -1,6 +1,6 @@
 // Builds inputs for parsers: texts from the parts of a grammar, and mutations of such texts. Binary formats use one
 // character for each byte.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { forAll, type Property } from './properties.ts'
 
 /** A fixed text or a generated one. */

@@ -1,6 +1,6 @@
 // Properties of the replacement of variables in Compose files.
 import { equal, ok } from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { invalidProject, mistake } from '../../node/deploy/compose/errors.ts'
 import { interpolate, type Substitution } from '../../node/deploy/compose/interpolation.ts'
 import { maxValueLength } from '../../node/deploy/compose/limits.ts'

@@ -1,6 +1,6 @@
 // Properties of the lines of logs, as container runtimes write them and as the API sends them.
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { parseLogLine } from '../../node/kubelet/logs/format.ts'
 import { logLines, logTime, parseLogTime, textLines } from '../../node/objects/logs/lines.ts'
 import {

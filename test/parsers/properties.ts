@@ -3,7 +3,7 @@
 import { ok } from 'node:assert/strict'
 import { randomInt } from 'node:crypto'
 import { setImmediate } from 'node:timers/promises'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 
 const fuzzMs = 1_000 * Number(process.env['SHOAL_FUZZ_SECONDS'] ?? 0)
 const fixedSeed = Number(process.env['SHOAL_FUZZ_SEED'] ?? 1)
@@ -30,7 +30,7 @@ export async function endsQuickly(check: () => unknown): Promise<void> {
 
 /** The property that `check` passes quickly for all inputs. */
 export function forAll<Input>(inputs: fc.Arbitrary<Input>, check: (input: Input) => unknown): Property {
-  const property = fc.asyncProperty(inputs, (input) => endsQuickly(() => check(input)))
+  const property = fc.property(inputs, (input) => endsQuickly(() => check(input)))
   // Shrinking would run a slow case hundreds of times.
   return (seed) => fc.assert(property, { seed, numRuns: casesPerBatch, endOnFailure: true })
 }

@@ -1,6 +1,6 @@
 // Properties of the quantities of Kubernetes.
 import { equal, match } from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { formatQuantity, malformedQuantity, parseQuantity, quantity } from '../../node/objects/quantity.ts'
 import { choice, digits, forMutations, sequence } from './inputs.ts'
 import { endsQuickly, forAll, itHolds } from './properties.ts'

@@ -1,7 +1,7 @@
 // Properties of the reader of restic's packs and indexes: a damaged repository gives an error, never another tree.
 // test/node/copies/rounds has repositories that restic has written.
 import { deepEqual, equal, ok, rejects } from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { copyDamaged } from '../../node/copies/errors.ts'
 import { decrypt, encrypt, idOf, type Key } from '../../node/copies/restic/merging/encryption.ts'
 import { type PackFiles, TreePacks } from '../../node/copies/restic/merging/packs.ts'

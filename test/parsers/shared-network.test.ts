@@ -1,6 +1,6 @@
 // Properties of the annotation of a Pod whose services share a network. Any user who may create Pods can write it.
 import { equal, ok } from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { dependentsOf } from '../../node/kubelet/docker/sidecars/turns.ts'
 import { planPod } from '../../node/kubelet/pod/plan.ts'
 import { podsOfServices, sharedNetworkAnnotation } from '../../node/objects/docker/shared-network.ts'

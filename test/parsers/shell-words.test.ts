@@ -1,6 +1,6 @@
 // Properties of the splitting of a command into words.
 import { deepEqual } from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { splitWords } from '../../node/deploy/compose/values.ts'
 import { awkwardText, choice, forMutations, several, variableName } from './inputs.ts'
 import { forAll, itHolds } from './properties.ts'

@@ -1,7 +1,7 @@
 // Properties of the reader of SPDY frames.
 import { deepEqual, ok } from 'node:assert/strict'
 import { Duplex } from 'node:stream'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { SpdyClient } from '../../node/platform/streams/spdy-client.ts'
 import { bytesOf, cutAt, cuts, forMutations, several, someBytes } from './inputs.ts'
 import { endsQuickly, forAll, itHolds } from './properties.ts'

@@ -1,6 +1,6 @@
 // Properties of the parser of Traefik's rules.
 import { equal, ok } from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { matchersOf, matches, parseRule } from '../../node/deploy/convert/labels/rule.ts'
 import { forMutations } from './inputs.ts'
 import { forAll, itHolds } from './properties.ts'

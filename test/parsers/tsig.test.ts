@@ -1,7 +1,7 @@
 // Properties of the verification of signed DNS responses, and of the reader of their keys.
 import { deepEqual, equal, ok, throws } from 'node:assert/strict'
 import { createHmac } from 'node:crypto'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { encode } from 'dns-packet'
 import { providerFailed } from '../../node/public-dns/errors.ts'
 import { tsigKeyIn } from '../../node/public-dns/model/settings.ts'

@@ -1,7 +1,7 @@
 // The sockets of the API server: TLS with client certificates that are asked for and not required, HTTP/2 and HTTP/1.1 on
 // one port, and upgrades for streams. Stopping ends every connection at once.
 import { createSecureServer } from 'node:http2'
-import type { Http2SecureServer, ServerHttp2Session } from 'node:http2'
+import type { Http2SecureServer, IncomingHttpHeaders, ServerHttp2Session, ServerHttp2Stream } from 'node:http2'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { Duplex } from 'node:stream'
 import type { Socket } from 'node:net'
@@ -65,7 +65,7 @@ export class Listener {
     })
     // Listening for `request` made Node add its compatibility layer for HTTP/2; streams are served directly instead.
     server.removeAllListeners('stream')
-    server.on('stream', (stream, headers) => {
+    server.on('stream', (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => {
       limitHttp2Body(stream, bodyGraceMs)
       void handlers.serve(exchangeOfHttp2(stream, headers))
     })

@@ -9,7 +9,8 @@ project=$(cd "$(dirname "$(readlink -f "$0")")/../../.." && pwd)
 mirror=${DEBIAN_MIRROR:-http://deb.debian.org/debian}
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-debootstrap --variant=minbase --include=ca-certificates bookworm "$work/root" "$mirror" > "$work/log" || { tail -n 20 "$work/log" >&2; exit 1; }
+debootstrap --variant=minbase --include=ca-certificates,libatomic1 bookworm "$work/root" "$mirror" > "$work/log" ||
+  { tail -n 20 "$work/log" >&2; exit 1; }
 rm -rf "$work"/root/var/cache/apt/archives/*.deb "$work"/root/var/lib/apt/lists/* "$work"/root/usr/share/{doc,man,locale}/*
 cp /etc/ssl/certs/ca-certificates.crt "$work/root/etc/ssl/certs/ca-certificates.crt"
 node=$(echo "$project"/node_modules/node-linux-*/bin/node)

@@ -27,7 +27,7 @@ export interface BundleOptions {
 /** Debian packages of the programs that a peer runs; what they depend on is found by apt. */
 export const peerPackages = [
   'containerd', 'runc', 'containernetworking-plugins', 'nftables', 'iproute2', 'conntrack', 'socat', 'wireguard-tools', 'wireguard-go', 'natpmpc', 'miniupnpc',
-  'restic', 'rsync',
+  'restic', 'rsync', 'libatomic1',
 ] as const
 
 /** Images by the name of their archive; the first sorts first, since every Pod needs it. */

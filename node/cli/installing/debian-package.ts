@@ -55,6 +55,7 @@ const needed = [
   'iproute2',
   'conntrack',
   'socat',
+  'libatomic1',
   'init-system-helpers',
 ] as const
 

@@ -244,7 +244,7 @@ async function linkSources(project: string): Promise<Builds> {
     tsconfigRaw: '{}',
     bundle: true,
     platform: 'node',
-    target: 'node24',
+    target: 'node26',
     mainFields: ['module', 'main'],
     external: nativePackages,
     legalComments: 'none',

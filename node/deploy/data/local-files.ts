@@ -25,7 +25,7 @@ export async function measureLocal({ path: root, title }: DataSource): Promise<F
   const linked = new Set<string>()
   let bytes = 0
   let changedMs = 0
-  async function visit(path: Buffer, look: typeof lstat): Promise<void> {
+  async function visit(path: Buffer, look: typeof lstat | typeof stat): Promise<void> {
     try {
       const stats = await look(path, { bigint: true })
       const inode = `${stats.dev} ${stats.ino}`

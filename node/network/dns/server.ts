@@ -175,7 +175,7 @@ export class DnsServer {
       if (socket.writableNeedDrain) socket.pause()
       else socket.resume()
     }
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       pending = Buffer.concat([pending, chunk])
       read()
     })

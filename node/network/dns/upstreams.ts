@@ -126,7 +126,7 @@ function overTcp(address: string, port: number, message: Buffer): Promise<Buffer
     let received = Buffer.alloc(0)
     socket.on('error', () => finish(undefined))
     socket.on('close', () => finish(undefined))
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       received = Buffer.concat([received, chunk])
       if (received.length >= 2 && received.length >= 2 + received.readUInt16BE(0)) finish(received.subarray(2, 2 + received.readUInt16BE(0)))
     })

@@ -5,7 +5,6 @@ import type { Connection, PeerId as Libp2pPeerId, Stream, Topology } from '@libp
 import type { Registrar } from '@libp2p/interface-internal'
 import type { Copies } from './copies.ts'
 import type { GossipStreams } from './gossip-streams.ts'
-import { lazyWindow } from './lazy-window.ts'
 import type { Trust } from './trust.ts'
 
 interface Withheld {
@@ -58,13 +57,15 @@ export function gateRegistrar(registrar: Registrar, trust: Trust, streams: Gossi
   return {
     getProtocols: () => registrar.getProtocols(),
     handle: (protocol, handler, options) => registrar.handle(protocol, (stream, connection) => {
-      if (trust.mayHold(connection.remotePeer.toString())) return whenAdmitted(copies, connection, stream, () => handler(lazyWindow(stream), streams.watched(connection)))
+      if (trust.mayHold(connection.remotePeer.toString())) {
+        return whenAdmitted(copies, connection, stream, () => handler(stream, streams.watched(connection)))
+      }
       stream.abort(new Error('not for you'))
     }, options),
     unhandle: (protocol, options) => registrar.unhandle(protocol, options),
     getHandler: (protocol) => registrar.getHandler(protocol),
-    use: (protocol, middleware) => registrar.use(protocol, middleware),
-    unuse: (protocol) => registrar.unuse(protocol),
+    use: registrar.use.bind(registrar),
+    unuse: registrar.unuse.bind(registrar),
     getMiddleware: (protocol) => registrar.getMiddleware(protocol),
     register: (protocol, topology, options) => {
       const behindGate = gated(topology)

@@ -23,7 +23,6 @@ import {
   acceptBacklog, addressDialTimeoutMs, dialTimeoutMs, frameMaxBytes, gossipBeatMs, gossipBeatsKept, gossipRestMs, handshakeMs, inboundPerSecond, keepAliveMs, maxConnections, maxPendingInbound, maxStrangers,
   maxStreamsPerProtocol, requestTimeoutMs,
 } from '../limits.ts'
-import { lazyWindow } from './lazy-window.ts'
 import { oneWrite } from './one-write.ts'
 import { type OwnRun, runProtocol } from './runs.ts'
 import { sealing } from './sealing.ts'
@@ -151,7 +150,7 @@ export class Host {
     return this.#node.handle(protocol, (stream: Stream, connection: Connection) => {
       const from = connection.remotePeer.toString()
       this.#used.add(from)
-      return whenAdmitted(this.#copies, connection, stream, () => handler(from, lazyWindow(stream)))
+      return whenAdmitted(this.#copies, connection, stream, () => handler(from, stream))
     }, limits)
   }
 

@@ -6,7 +6,6 @@ const commonFlags = ['--no-memory-protection-keys', '--v8-pool-size=1', '--expos
 /** The launcher has the same list, and a test compares the two. */
 export const daemonFlags: readonly string[] = [
   ...commonFlags,
-  '--scavenger-max-new-space-capacity-mb=8',
   '--heap-growing-percent=50',
   '--invocation-count-for-turbofan=60000',
 ]

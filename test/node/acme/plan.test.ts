@@ -1,6 +1,6 @@
 // The decisions about one certificate, over days and months that no real authority would wait for.
 import { deepEqual, equal, ok } from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   afterCheck,
   afterFault,
@@ -191,8 +191,8 @@ describe('acme / plan', () => {
 })
 
 describe('acme / renewal', () => {
-  it('chooses a time in the window, always the same, and leaves a tenth of the lifetime', () => {
-    fc.assert(
+  it('chooses a time in the window, always the same, and leaves a tenth of the lifetime', async () => {
+    await fc.assert(
       fc.property(fc.string(), fc.integer({ min: -10, max: 100 }), (id, day) => {
         const window = { startMs: startMs + day * dayMs, endMs: startMs + (day + 2) * dayMs }
         const first = withWindow(issuedAt(startMs, 90, [], id), window, undefined, startMs)

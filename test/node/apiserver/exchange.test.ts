@@ -2,6 +2,7 @@
 import { equal, ok, rejects } from 'node:assert/strict'
 import { createServer, get } from 'node:http'
 import { connect, constants, createServer as createServer2 } from 'node:http2'
+import type { ServerHttp2Stream } from 'node:http2'
 import type { AddressInfo } from 'node:net'
 import { exchangeOfHttp1, exchangeOfHttp2 } from '../../../node/apiserver/exchange.ts'
 import type { Exchange } from '../../../node/apiserver/exchange.ts'
@@ -42,7 +43,7 @@ describe('apiserver / http / exchange', () => {
 
   it('an answer of HTTP/2 that fails halfway is reset, and its connection stays', async () => {
     const server = createServer2()
-    server.on('stream', (stream, headers) => {
+    server.on('stream', (stream: ServerHttp2Stream, headers) => {
       const exchange = exchangeOfHttp2(stream, headers)
       if (exchange.target === '/whole') exchange.respond(200, {}, [bytes('whole')])
       else void failHalfway(exchange)

@@ -1,6 +1,6 @@
 // Backups at a time of day come once a day at that time, also when the clocks change.
 import { deepEqual, ok } from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { dueMs, scheduleIn } from '../../../node/backup/schedule.ts'
 import { timestamp } from '../../../node/base/clock.ts'
 
@@ -43,7 +43,7 @@ describe('backup / times', () => {
     deepEqual(dueMs(schedule, { to: '/nas', every: '1d', failedMs: hourMs }, hourMs), hourMs + 600_000)
   })
 
-  it('never waits longer than the interval and one change of the clocks', () => {
+  it('never waits longer than the interval and one change of the clocks', async () => {
     const zones = [
       'America/Santiago',
       'Australia/Lord_Howe',
@@ -58,7 +58,7 @@ describe('backup / times', () => {
     })
     const changes = ['03-29', '04-05', '09-06', '10-04', '10-25'].map((day) => Date.parse(`2026-${day}`))
     const minutes = fc.integer({ min: -2_880, max: 2_880 })
-    fc.assert(
+    await fc.assert(
       fc.property(fields, fc.constantFrom(...changes), minutes, (given, changeMs, minute) => {
         const schedule = scheduleIn({ to: '/nas', ...given })
         const savedMs = changeMs + minute * 60_000

@@ -1,6 +1,6 @@
 // The colours that programs write for terminals become styles of the page, and no control sequence is left in the text.
 import { deepEqual, equal, ok } from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { runsIn } from '../../../node/dashboard/colours.ts'
 
 /** `^` stands for the escape character. */
@@ -33,8 +33,8 @@ describe('dashboard / colours', () => {
   it('other sequences vanish, and the text of a link stays', () =>
     deepEqual(runs('^[2K^[?25l^(Ba^]8;;https://example.test\u0007b^]8;;^\\^'), ['|a', '|b']))
 
-  it('no escape is left of any text, and text without one is whole', () => {
-    fc.assert(
+  it('no escape is left of any text, and text without one is whole', async () => {
+    await fc.assert(
       fc.property(
         fc.string({ unit: fc.constantFrom('\u001b', '[', ']', '3', '8', ';', 'm', 'a', '\u0007') }),
         (text) => {

@@ -1,6 +1,6 @@
 // What an edit sends: held against the server's own merge, which must make the edited object out of it.
 import { deepEqual, equal } from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { contestedLists, mergePatch } from '../../../node/dashboard/merge-patch.ts'
 import { applyMergePatch } from '../../../node/objects/patch/merge.ts'
 import type { JsonObject } from '../../../node/objects/json.ts'
@@ -25,13 +25,13 @@ describe('dashboard / merge patch', () => {
     deepEqual(contestedLists({ rules: null }, { rules: [1] }, { rules: [1, 2] }), ['rules'])
   })
 
-  it('the server makes the edited object of it', () => {
+  it('the server makes the edited object of it', async () => {
     // The same few names on both sides, so that they meet.
     const { object } = fc.letrec<{ readonly object: JsonObject; readonly value: JsonObject | string | number | readonly number[] }>((tie) => ({
       object: fc.dictionary(fc.constantFrom('a', 'b', 'c'), tie('value'), { noNullPrototype: true }),
       value: fc.oneof({ maxDepth: 3 }, fc.integer(), fc.string(), fc.array(fc.integer()), tie('object')),
     }))
-    fc.assert(fc.property(object, object, (before, after) => {
+    await fc.assert(fc.property(object, object, (before, after) => {
       const outcome = applyMergePatch(before, JSON.parse(JSON.stringify(mergePatch(before, after))))
       equal(outcome.ok, true)
       deepEqual(outcome.ok ? outcome.object : undefined, after)

@@ -1,6 +1,6 @@
 // Invitations survive the clipboard, and a damaged one is told apart with its reason.
 import { strict as assert } from 'node:assert'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { invitationDamaged } from '../../../node/identity/errors.ts'
 import { createInvitation, formatInvitation, parseInvitation } from '../../../node/identity/invitation.ts'
 import { ed25519Private, ed25519Public, verifyEd25519 } from '../../../node/identity/peer-key.ts'
@@ -27,18 +27,20 @@ describe('identity / invitation', () => {
     why('shoal1.a '.repeat(7_000), /checksum/)
   })
 
-  it('is read however a mail, a chat or a terminal has wrapped and quoted it', () => {
+  it('is read however a mail, a chat or a terminal has wrapped and quoted it', async () => {
     const lineEnds = fc.constantFrom('\n', '\r\n', '\r\n> ', '\n> > ', '=\r\n', ' \\\n  ', ' ', '\u200B', '\u00AD', '\u00A0\n| ')
     const quotes = fc.constantFrom(['', ''], ['"', '"'], ['„', '“'], ['`', '`'], ['_', '_'], ['\uFEFF', '\r\n'], ['Run: shoal join ', '.\nBye, Ann'], ['shoal1.cut\n\n', '\n-- \n'])
-    fc.assert(fc.property(fc.integer({ min: 3, max: 100 }), lineEnds, quotes, (width, lineEnd, [before, after]) => {
+    await fc.assert(fc.property(fc.integer({ min: 3, max: 100 }), lineEnds, quotes,
+      (width, lineEnd, [before, after]) => {
       const wrapped = text.replaceAll(new RegExp(`.{${width}}`, 'g'), (line) => line + lineEnd)
       assert.deepEqual(parseInvitation(`${before}${wrapped}${after}`), parseInvitation(text))
     }), { seed: 7, numRuns: 300 })
     assert.deepEqual(parseInvitation(text.replace('s', 'S')), parseInvitation(text))
   })
 
-  it('never accepts a string with one character changed', () => {
-    fc.assert(fc.property(fc.nat({ max: text.length - 8 }), fc.constantFrom(...'abcXYZ019-_'), (offset, character) => {
+  it('never accepts a string with one character changed', async () => {
+    await fc.assert(fc.property(fc.nat({ max: text.length - 8 }), fc.constantFrom(...'abcXYZ019-_'),
+      (offset, character) => {
       const at = offset + 7
       // The last character may carry unused bits only; equal bytes are the same invitation.
       const changed = text.slice(0, at) + character + text.slice(at + 1)

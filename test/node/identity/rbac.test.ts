@@ -1,6 +1,6 @@
 // RBAC by the tables of the reference's documentation, and against a second, dumb implementation on random rules.
 import { deepStrictEqual, strictEqual } from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { authorize, covers, missingRules } from '../../../node/identity/rbac.ts'
 import type { AccessAttributes, PolicyRule, RbacSource } from '../../../node/identity/rbac.ts'
 import { bootstrapPolicy } from '../../../node/identity/bootstrap-policy.ts'
@@ -66,11 +66,12 @@ describe('identity / rbac', () => {
     strictEqual(covers(rule, asked('')), false)
   })
 
-  it('what is missing is exactly what some request could do with the wanted rules and not with the held ones', () => {
+  it('what is missing is exactly what some request could do with the wanted rules and not with the held ones',
+    async () => {
     const word = fc.constantFrom('*', 'a', 'b')
     const words = fc.uniqueArray(word, { minLength: 1, maxLength: 2 })
     const rule = fc.record({ verbs: words, apiGroups: words, resources: words, resourceNames: fc.constant([]), nonResourceURLs: fc.constant([]) })
-    fc.assert(fc.property(rule, rule, (wanted, held) => {
+    await fc.assert(fc.property(rule, rule, (wanted, held) => {
       const missing = missingRules([wanted], [held])
       // The dumb way: try every request over the words and one that nobody named.
       const all = ['a', 'b', 'other']

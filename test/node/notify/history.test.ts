@@ -3,7 +3,7 @@ import { deepEqual, equal, ok } from 'node:assert/strict'
 import { mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { historyFile } from '../../../node/notify/history-file.ts'
 import { emptyHistory, type History, type Incident, merged } from '../../../node/notify/model/history.ts'
 import { historyMs } from '../../../node/notify/model/limits.ts'
@@ -38,7 +38,7 @@ describe('notify / history', () => {
     equal(await file.load(), undefined)
   })
 
-  it('two peers that exchange their copies end with the same', () => {
+  it('two peers that exchange their copies end with the same', async () => {
     const incident = fc
       .tuple(fc.constantFrom('a', 'b'), fc.nat(20), fc.nat(5), fc.subarray(['x', 'y']))
       .map(([name, fromMs, length, told]) => ({
@@ -53,7 +53,7 @@ describe('notify / history', () => {
       deepEqual(merged(other, one, 1e7), both)
       deepEqual(merged(other, both, 1e7), both)
     })
-    fc.assert(property, { seed: 59, numRuns: 300 })
+    await fc.assert(property, { seed: 59, numRuns: 300 })
   })
 
   it('forgets short problems first, old ones after 30 days, and open ones never', () => {

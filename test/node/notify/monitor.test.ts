@@ -1,6 +1,6 @@
 // Which messages a cluster sends, and what it remembers, while peers, networks and receivers fail.
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { fromDoctor } from '../../../node/notify/model/node-problems.ts'
 import { diskProblems, type Sighting } from '../../../node/notify/model/problem.ts'
 import { crashOf, receiverWith } from '../../support/notify/fixtures.ts'
@@ -121,7 +121,8 @@ describe('notify / monitor', () => {
   it('repeats nothing, whenever peers restart or the controllers move', async () => {
     const step = fc.record({ name: fc.constantFrom('a', 'b', 'c'), restarts: fc.boolean(), tens: fc.nat(9) })
     const steps = fc.array(step, { maxLength: 12 })
-    const property = fc.asyncProperty(steps, steps, async (...phases) => {
+    const property = fc.property(steps, steps, async (first, second) => {
+      const phases = [first, second]
       peers = await SimulatedPeers.of('a', 'b', 'c')
       for (const [index, phase] of phases.entries()) {
         peers.sightings = index === 0 ? [web] : []

@@ -1,6 +1,6 @@
 // Duplicate keys of JSON text: nesting, lists, escapes, strings that look like structure.
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { duplicateFields, mayRepeatKeys } from '../../../node/objects/duplicates.ts'
 
 describe('objects / duplicates', () => {
@@ -13,14 +13,16 @@ describe('objects / duplicates', () => {
     assert.deepEqual(duplicateFields('{"a":{"b":1},"c":{"b":1}}', 10), [])
   })
 
-  it('a text is scanned whenever it repeats a key, and a usual one is not', () => {
+  it('a text is scanned whenever it repeats a key, and a usual one is not', async () => {
     const name = fc.constantFrom('"a"', '"\\u0061"', '"b"', '"__proto__"', '"\\":"', '":"')
     const gap = fc.constantFrom('', ' ', '\r\n')
     const { value } = fc.letrec<{ value: string }>((tie) => ({
       value: fc.oneof({ maxDepth: 4 }, name, fc.array(tie('value'), { maxLength: 3 }).map((items) => `[${items.join()}]`),
         fc.array(fc.tuple(name, gap, tie('value')), { maxLength: 3 }).map((fields) => `{${fields.map(([key, space, inner]) => `${key}${space}:${inner}`).join()}}`)),
     }))
-    fc.assert(fc.property(value, (text) => duplicateFields(text, 1).length === 0 || mayRepeatKeys(text, JSON.parse(text))), { seed: 1, numRuns: 2_000 })
+    await fc.assert(fc.property(value,
+      (text) =>
+        duplicateFields(text, 1).length === 0 || mayRepeatKeys(text, JSON.parse(text))), { seed: 1, numRuns: 2_000 })
     const usual = '{"metadata": {"name": "a"}, "spec": {"containers": [{"image": "web:1"}, {"image": "db:2"}]}}'
     assert.equal(mayRepeatKeys(usual, JSON.parse(usual)), false)
   })

@@ -1,6 +1,6 @@
 // Selectors: the recorded messages of the reference server, and matching against a second, simple implementation.
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { formatLabelSelector, matchesFields, matchesLabels, parseFieldSelector, parseLabelSelector, selectorOf, unknownFieldLabel } from '../../../node/objects/selector.ts'
 import type { Requirement } from '../../../node/objects/selector.ts'
 
@@ -43,12 +43,12 @@ describe('objects / selector', () => {
     assert.equal(matchesLabels(selectorOf({ matchLabels: { a: 'b' }, matchExpressions: [{ key: 'c', operator: 'Exists' }] }), { a: 'b', c: '' }), true)
   })
 
-  it('reads back what it writes', () => {
+  it('reads back what it writes', async () => {
     const value = fc.constantFrom('', 'x', 'in', 'notin', 'a.b')
     const requirement: fc.Arbitrary<Requirement> = fc.oneof(
       fc.record({ key: fc.constantFrom('a', 'in', 'e.x/b'), operator: fc.constantFrom('In' as const, 'NotIn' as const), values: fc.uniqueArray(value, { minLength: 1 }).map((values) => values.sort()) }, { noNullPrototype: true }),
       fc.record({ key: fc.constantFrom('a', 'in', 'e.x/b'), operator: fc.constantFrom('Exists' as const, 'DoesNotExist' as const), values: fc.constant([]) }, { noNullPrototype: true }))
-    fc.assert(fc.property(fc.array(requirement), (requirements) => {
+    await fc.assert(fc.property(fc.array(requirement), (requirements) => {
       const sorted = [...requirements].sort((a, b) => (a.key < b.key ? -1 : a.key > b.key ? 1 : 0))
       assert.deepEqual(parseLabelSelector(formatLabelSelector(requirements)), { ok: true, value: sorted })
     }))

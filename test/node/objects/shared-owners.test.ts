@@ -1,6 +1,6 @@
 // What objects share of the owners of their fields: one copy of equal sets, and never more of them than the limit.
 import { deepEqual, equal, notEqual } from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { valueIn } from '../../../node/objects/access.ts'
 import type { JsonObject } from '../../../node/objects/json.ts'
 import { sharedFieldSets } from '../../../node/objects/limits.ts'
@@ -45,7 +45,7 @@ describe('objects / shared owners', () => {
     equal(fieldsOf(parseWithKnownOwners(Buffer.from(JSON.stringify(ownedBy('other', 'a'))))), known)
   })
 
-  it('parses what JSON.parse does, wherever something looks like a set', () => {
+  it('parses what JSON.parse does, wherever something looks like a set', async () => {
     const sets = [
       {},
       { 'f:a': {} },
@@ -65,7 +65,7 @@ describe('objects / shared owners', () => {
     const usual = fc.constantFrom(...sets).map((fieldsV1) => ({ manager: 'one', fieldsV1 }))
     const entries = fc.array(fc.oneof(entry, usual, usual), { maxLength: 3 })
     const metadata = fc.record({ before: entries, managedFields: entries }, { requiredKeys: [] })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.record({ metadata, template: fc.oneof(fc.constant({}), metadata) }), (object) => {
         const text = JSON.stringify(object)
         share(JSON.parse(text))

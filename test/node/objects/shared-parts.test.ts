@@ -1,6 +1,6 @@
 // What two versions of an object share: all that is equal, and nothing that is not.
 import { deepEqual, equal, notEqual } from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { Json, JsonObject } from '../../../node/objects/json.ts'
 import { objectWithPartsOf, withPartsOf } from '../../../node/objects/shared-parts.ts'
 
@@ -24,9 +24,9 @@ describe('objects / shared parts', () => {
     equal(objectWithPartsOf(before, parsed(JSON.stringify(before))), before)
   })
 
-  it('changes no value, whatever was there before', () => {
+  it('changes no value, whatever was there before', async () => {
     const json = fc.jsonValue({ maxDepth: 4 }).map((value): Json => JSON.parse(JSON.stringify(value)))
-    fc.assert(
+    await fc.assert(
       fc.property(json, json, (before, value) => {
         const text = [JSON.stringify(before), JSON.stringify(value)]
         deepEqual(withPartsOf(before, value), value)

@@ -1,6 +1,6 @@
 // Nodes that restart replaced programs, each with the real restarter, against Nodes that they see with a delay.
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { silentLogger } from '../../../node/base/logger.ts'
 import { fewMachines } from '../../../node/base/many.ts'
 import type { Node } from '../../../node/objects/generated/core-v1.ts'
@@ -136,7 +136,7 @@ class World {
 describe('programs / restarts', () => {
   it('go one node at a time, however looks, writes and watches interleave', async () => {
     const steps = fc.array(fc.tuple(fc.nat(2), fc.constantFrom('look', 'write', 'watch')), { size: 'large' })
-    const property = fc.asyncProperty(steps, async (some) => {
+    const property = fc.property(steps, async (some) => {
       const world = new World([runtime], 'a', 'b', 'guest')
       for (const [at, step] of some) {
         const machine = world.machines[at] ?? world.first
@@ -230,7 +230,7 @@ describe('programs / restarts', () => {
     deepEqual(world.ends, [0])
   })
 
-  it('take what a Node says as plain text, or as nothing', () => {
+  it('take what a Node says as plain text, or as nothing', async () => {
     const said = fc.record({ stage: fc.constant('held'), sinceMs: fc.nat(), reason: fc.string({ unit: 'binary' }) })
     const texts = fc.oneof(
       fc.string(),
@@ -238,7 +238,7 @@ describe('programs / restarts', () => {
       said.map((one) => JSON.stringify(one)),
     )
     const isPlain = (text: string): boolean => !/\p{C}/u.test(restartOf(nodeSaying('a', text))?.reason ?? '')
-    fc.assert(fc.property(texts, isPlain), { seed: 91 })
+    await fc.assert(fc.property(texts, isPlain), { seed: 91 })
     equal(restartOf(nodeSaying('a', '{"stage":"later","sinceMs":1}')), undefined)
     equal(restartOf(nodeSaying('a', '{"stage":"held","sinceMs":"1"}')), undefined)
   })

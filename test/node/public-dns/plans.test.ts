@@ -1,6 +1,6 @@
 // Which nodes and hosts are published, and which records that changes.
 import { deepEqual, equal, ok } from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { Node } from '../../../node/objects/generated/core-v1.ts'
 import { planHosts, type ServedHost } from '../../../node/public-dns/host-plan.ts'
 import { maxHosts, maxNodes, outageMemoryMs, unusedHostMs } from '../../../node/public-dns/limits.ts'
@@ -229,7 +229,7 @@ describe('public DNS / records', () => {
     ])
   })
 
-  it('never deletes the last address or one of somebody else, wherever it is interrupted', () => {
+  it('never deletes the last address or one of somebody else, wherever it is interrupted', async () => {
     const some = fc.subarray<string>([first, second, lan, elsewhere], { minLength: 1 })
     const property = fc.property(some, some, fc.boolean(), fc.boolean(), (present, added, isFirstUp, isSecondUp) => {
       const records = [marker, ...present.map((value) => address(value))]
@@ -240,7 +240,7 @@ describe('public DNS / records', () => {
         else ok(added.includes(record.value) && left.delete(record.value) && left.size > 0)
       }
     })
-    fc.assert(property, { seed: 1, numRuns: 500 })
+    await fc.assert(property, { seed: 1, numRuns: 500 })
   })
 
   /** The changes in their order, then the state and the problem. */

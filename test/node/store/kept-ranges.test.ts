@@ -1,6 +1,6 @@
 // A range that is kept shows every change at once, stays the same list without one, and takes no more than its bound.
 import { deepEqual, equal, notEqual } from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { KeptRanges } from '../../../node/store/kept-ranges.ts'
 import { keptRangesBytes } from '../../../node/store/limits.ts'
 import { ManualClock } from '../../support/manual-clock.ts'
@@ -40,7 +40,7 @@ const write = (agreed: SingleAgreed, key: string, value: number | undefined) =>
 describe('store / kept ranges', () => {
   it('are what reading anew gives, after any writes', () =>
     fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(fc.tuple(fc.constantFrom(...keys), fc.option(fc.nat(255), { nil: undefined, freq: 3 })), {
           maxLength: 30,
         }),

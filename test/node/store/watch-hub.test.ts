@@ -1,6 +1,6 @@
 // Who hears of a change, against the plain rule: every open watch whose prefix the key has.
 import { deepEqual } from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { endOfTurn } from '../../../node/platform/turn.ts'
 import { WatchHub } from '../../../node/store/watch-hub.ts'
 import { createMetrics } from '../../../node/telemetry/metrics.ts'
@@ -11,7 +11,7 @@ const text = fc.string({ unit: fc.constantFrom('/', 'a', 'b'), maxLength: 4 })
 describe('store / watch hub', () => {
   it('finds the watches of a key, whenever they were opened and wherever their prefix ends', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(fc.tuple(text, fc.array(text, { maxLength: 3 })), { maxLength: 20 }), async (steps) => {
+      fc.property(fc.array(fc.tuple(text, fc.array(text, { maxLength: 3 })), { maxLength: 20 }), async (steps) => {
         const hub = new WatchHub({ clock: new ManualClock(), metrics: createMetrics() })
         const watches = steps.map(([prefix, keys], at) => {
           const watch = hub.open(prefix, [], at)

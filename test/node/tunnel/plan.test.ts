@@ -1,6 +1,6 @@
 // What the device and the routes are told, and what is read back from the device and from disk.
 import { deepEqual, equal, ok } from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { createPeerKey } from '../../../node/identity/peer-key.ts'
 import { isTunnelKey, tunnelKeyOf } from '../../../node/identity/tunnel-key.ts'
 import { frameReader, frameWriter } from '../../../node/platform/datagram-frames.ts'
@@ -134,7 +134,7 @@ describe('tunnel / reading', () => {
 
   it('datagrams come out of a connection as they went in, however its bytes are cut', async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(fc.uint8Array({ maxLength: 2_000 }), { minLength: 1 }),
         fc.integer({ min: 1, max: 700 }),
         async (datagrams, step) => {

@@ -2,7 +2,7 @@
 import { deepEqual, equal, ok } from 'node:assert/strict'
 import { X509Certificate } from 'node:crypto'
 import { rootCertificates } from 'node:tls'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { createAuthority, createPrivateKeyPem } from '../../../node/identity/ca.ts'
 import { createCsr, issueCertificate } from '../../../node/identity/certificates.ts'
 import { readCertificate } from '../../../node/why/x509.ts'
@@ -42,10 +42,10 @@ describe('why / x509', () => {
     ])
   })
 
-  it('what is cut off is no certificate, and a changed byte throws nothing', () => {
+  it('what is cut off is no certificate, and a changed byte throws nothing', async () => {
     const { raw } = new X509Certificate(rootCertificates[0] ?? '')
     const pemOf = (base64: string): string => `-----BEGIN CERTIFICATE-----\n${base64}\n-----END CERTIFICATE-----`
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(raw.length - 1), fc.nat(255), (at, byte) => {
         equal(readCertificate(pemOf(raw.toString('base64').slice(0, at))), undefined)
         readCertificate(pemOf(Buffer.from(raw.with(at, byte)).toString('base64')))

@@ -1,6 +1,6 @@
 // The bounded queue keeps order, refuses when full, and behaves like a plain array otherwise.
 import { deepEqual, equal, throws } from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { BoundedQueue } from '../../../protocol/base/bounded-queue.ts'
 
 describe('protocol / base / bounded queue', () => {
@@ -11,8 +11,8 @@ describe('protocol / base / bounded queue', () => {
     equal(queue.push(3), true)
   })
   it('needs a capacity', () => throws(() => new BoundedQueue(0), /capacity/))
-  it('equals an array under any pushes and shifts', () => {
-    fc.assert(
+  it('equals an array under any pushes and shifts', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.option(fc.integer(), { nil: undefined }), { maxLength: 300 }), (steps) => {
         const queue = new BoundedQueue<number>(40)
         const model: number[] = []

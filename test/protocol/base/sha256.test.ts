@@ -1,7 +1,7 @@
 // The plain SHA-256 against the platform's, on the standard's examples and on random bytes in random portions.
 import { strict as assert } from 'node:assert'
 import { createHash } from 'node:crypto'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { Sha256 } from '../../../protocol/base/sha256.ts'
 
 describe('protocol / base / sha256', () => {
@@ -11,8 +11,8 @@ describe('protocol / base / sha256', () => {
     assert.equal(new Sha256().hex(), createHash('sha256').digest('hex'))
   })
 
-  it('agrees with the platform, whatever the portions', () => {
-    fc.assert(
+  it('agrees with the platform, whatever the portions', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.uint8Array({ maxLength: 200 }), { maxLength: 6 }), (parts) => {
         const ours = new Sha256()
         const theirs = createHash('sha256')

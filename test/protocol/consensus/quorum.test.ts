@@ -1,6 +1,6 @@
 // Majorities against a second, dumb implementation that counts every subset's smallest member.
 import { strict as assert } from 'node:assert'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { countVotes, majority, reachedByMajority } from '../../../protocol/consensus/quorum.ts'
 
 /** The greatest value such that more than half of all have at least it. */
@@ -14,8 +14,8 @@ describe('protocol / consensus / quorum', () => {
     assert.deepEqual([1, 2, 3, 4, 5, 6, 7].map(majority), [1, 2, 2, 3, 3, 4, 4])
   })
 
-  it('agrees with the dumb twin on what a majority has reached', () => {
-    fc.assert(
+  it('agrees with the dumb twin on what a majority has reached', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(20), { maxLength: 7 }), (values) => {
         const peers = values.map((_, i) => String(i))
         assert.equal(reachedByMajority(peers, (peer) => values[Number(peer)] ?? 0), dumbReached(values))
@@ -23,9 +23,9 @@ describe('protocol / consensus / quorum', () => {
     )
   })
 
-  it('counts only voters, and is open until one side has it', () => {
+  it('counts only voters, and is open until one side has it', async () => {
     const votes = fc.array(fc.constantFrom(true, false, undefined), { minLength: 1, maxLength: 7 })
-    fc.assert(
+    await fc.assert(
       fc.property(votes, (list) => {
         const peers = list.map((_, i) => String(i))
         const given = new Map<string, boolean>([['stranger', true]])

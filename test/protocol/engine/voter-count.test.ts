@@ -1,7 +1,7 @@
 // Voters over sites and among machines that sleep. The plan is walked until it rests, and compared with a dumb second
 // implementation that tries every set of voters.
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { required } from '../../../protocol/base/assert.ts'
 import { refuseChange } from '../../../protocol/consensus/configuration.ts'
 import type { PeerRecord } from '../../../protocol/engine/types.ts'
@@ -126,8 +126,8 @@ describe('protocol / engine / voter count', () => {
     ['that stay awake', 'wxxxyyz'],
     ['of which some sleep', 'xxxyyzXXYZ'],
   ] as const) {
-    it(`from any start, machines ${name} rest at voters as good as the best of all sets`, () => {
-      fc.assert(
+    it(`from any start, machines ${name} rest at voters as good as the best of all sets`, async () => {
+      await fc.assert(
         fc.property(starts(sites), ({ peers, voters, maxVoters }) => {
           const resting = rest(peers, voters.join(''), maxVoters)
           assert.deepEqual(merits(peers.filter(({ peer }) => resting.includes(peer))), bestMerits(peers, maxVoters))
@@ -137,9 +137,9 @@ describe('protocol / engine / voter count', () => {
     })
   }
 
-  it('comes to rest also with witnesses and dead peers', () => {
+  it('comes to rest also with witnesses and dead peers', async () => {
     const some = fc.subarray(names).map((drawn) => drawn.join(''))
-    fc.assert(
+    await fc.assert(
       fc.property(starts('xxyzXYZ'), some, some, ({ peers, voters, maxVoters }, witnesses, dead) => {
         const leader = required(voters[0], 'a leader')
         rest(withWitnesses(peers, witnesses.replace(leader, '')), voters.join(''), maxVoters, dead.replace(leader, ''))

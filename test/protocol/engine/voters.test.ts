@@ -1,7 +1,7 @@
 // The voter plan as a table, and as a walk: from any start, steps taken one after another come to rest at the wanted
 // number, never change two voters at once, and never rest at two.
 import { strict as assert } from 'node:assert'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { refuseChange } from '../../../protocol/consensus/configuration.ts'
 import { voterCount } from '../../../protocol/engine/voter-count.ts'
 import { planVoters } from '../../../protocol/engine/voters.ts'
@@ -124,9 +124,9 @@ describe('protocol / engine / voters', () => {
     assert.deepEqual(step?.kind === 'configure' && step.configuration.witnesses, ['w'])
   })
 
-  it('comes to rest spread over zones from anywhere', () => {
+  it('comes to rest spread over zones from anywhere', async () => {
     const zones = fc.array(fc.constantFrom('x', 'y', 'z'), { minLength: 3, maxLength: 7 })
-    fc.assert(
+    await fc.assert(
       fc.property(zones, (places) => {
         const peers = places.map((zone, at) => record('abcdefg'[at] ?? '', zone))
         const seen = new Map(peers.map(({ peer }) => [peer, alive]))
@@ -144,9 +144,9 @@ describe('protocol / engine / voters', () => {
     )
   })
 
-  it('comes to rest at the wanted number from anywhere, one voter at a time', () => {
+  it('comes to rest at the wanted number from anywhere, one voter at a time', async () => {
     const ids = fc.uniqueArray(fc.constantFrom(...'abcdefg'), { minLength: 1, maxLength: 7 })
-    fc.assert(
+    await fc.assert(
       fc.property(ids, ids, fc.constantFrom(1, 3, 5, 7), (peers, voters, maxVoters) => {
         let configuration: Configuration = { voters, learners: [], witnesses: [] }
         let self = voters[0] ?? ''

@@ -1,6 +1,6 @@
 // The verdict: who is named, who is excluded, and for how long. The simulator has whole runs (sim/lasting).
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { maxHealthRecords } from '../../../protocol/health/limits.ts'
 import { isCurrent, type Observation, planHealth } from '../../../protocol/health/plan.ts'
 import { type HealthCause, healthCauses, type HealthRecord } from '../../../protocol/health/types.ts'
@@ -79,11 +79,11 @@ describe('protocol / health / plan', () => {
     assert.equal(planHealth(planHealth([], all, nowMs), all, nowMs).length, maxHealthRecords)
   })
 
-  it('always leaves a live node to take duties, and changes nothing when it is asked again', () => {
+  it('always leaves a live node to take duties, and changes nothing when it is asked again', async () => {
     const lasted = fc.dictionary(fc.constantFrom(...healthCauses), fc.constantFrom(1_000, 20_000), { maxKeys: 2 })
     const role = fc.constantFrom('peer', 'peer', 'guest', 'witness')
     const rounds = fc.array(fc.array(fc.record({ lasted, role, isLive: fc.boolean() }), { maxLength: 5 }))
-    fc.assert(
+    await fc.assert(
       fc.property(rounds, (all) => {
         let records: readonly HealthRecord[] = []
         for (const round of all) {

@@ -1,6 +1,6 @@
 // The queue of rumours: bounded messages, least told first, each told a logarithmic number of times.
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { maxRumourBytes, maxRumoursPerMessage } from '../../../protocol/membership/limits.ts'
 import { rumourBytes, RumourQueue, transmissions } from '../../../protocol/membership/rumour-queue.ts'
 import type { Rumour } from '../../../protocol/message/membership.ts'
@@ -30,8 +30,10 @@ describe('protocol / membership / rumour queue', () => {
     queue.put(rumour('a'))
     assert.deepEqual(queue.take('a', 10, []), [])
   })
-  it('messages stay within their bounds, and everything is told in the end', () => {
-    fc.assert(fc.property(fc.array(fc.tuple(fc.string({ minLength: 1, maxLength: 8 }), fc.integer({ min: 0, max: 12 })), { maxLength: 40 }), (claims) => {
+  it('messages stay within their bounds, and everything is told in the end', async () => {
+    await fc.assert(fc.property(
+      fc.array(fc.tuple(fc.string({ minLength: 1, maxLength: 8 }), fc.integer({ min: 0, max: 12 })), { maxLength: 40 }),
+      (claims) => {
       const queue = new RumourQueue()
       for (const [peer, count] of claims) queue.put({ ...rumour(peer), addresses: Array.from({ length: count }, () => '/ip4/192.0.2.1/tcp/7447') })
       for (let i = 0; queue.length > 0; i++) {

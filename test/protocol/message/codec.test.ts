@@ -1,7 +1,7 @@
 // Holds the codec to its promise: what was encoded comes back equal, frames of others are told apart, and no bytes
 // whatever make a decoder do anything but return a checked value or throw a MessageError.
 import { strict as assert } from 'node:assert'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   decodeEntry,
   decodeGossipBatch,
@@ -158,8 +158,9 @@ function refused(reason: MessageErrorReason | undefined, action: () => unknown):
 }
 
 describe('protocol / message / codec', () => {
-  it('brings every message back equal', () => {
-    fc.assert(fc.property(message, (m) => assert.deepEqual(plain(decodeMessage(cluster, encodeMessage(cluster, m))), plain(m))))
+  it('brings every message back equal', async () => {
+    await fc.assert(fc.property(message,
+      (m) => assert.deepEqual(plain(decodeMessage(cluster, encodeMessage(cluster, m))), plain(m))))
   })
 
   it('refuses a relayed message inside another', () => {
@@ -180,9 +181,10 @@ describe('protocol / message / codec', () => {
     }
   })
 
-  it('brings transactions, entries, batches, hard states and marks back equal', () => {
-    fc.assert(fc.property(transaction, (t) => assert.deepEqual(plain(decodeTransaction(encodeTransaction(t))), plain(t))))
-    fc.assert(
+  it('brings transactions, entries, batches, hard states and marks back equal', async () => {
+    await fc.assert(fc.property(transaction,
+      (t) => assert.deepEqual(plain(decodeTransaction(encodeTransaction(t))), plain(t))))
+    await fc.assert(
       fc.property(run, (entries) => {
         for (const entry of entries) assert.deepEqual(plain(decodeEntry(encodeEntry(entry))), plain(entry))
         const first = entries[0]
@@ -197,7 +199,7 @@ describe('protocol / message / codec', () => {
     assert.deepEqual(decodeSnapshotMark(encodeSnapshotMark(mark)), mark)
   })
 
-  it('survives mutated and cut bytes (P16)', () => {
+  it('survives mutated and cut bytes (P16)', async () => {
     const property = fc.property(message, fc.array(fc.tuple(whole, fc.nat(255)), { minLength: 1, maxLength: 4 }), whole, (m, changes, cut) => {
       const bytes = Uint8Array.from(encodeMessage(cluster, m))
       for (const [at, value] of changes) bytes[at % bytes.length] = value
@@ -208,8 +210,8 @@ describe('protocol / message / codec', () => {
         assert.ok(error instanceof MessageError, String(error))
       }
     })
-    fc.assert(property, { numRuns: 2000 })
-    fc.assert(
+    await fc.assert(property, { numRuns: 2000 })
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 64 }), (bytes) => {
         refusedOrDecoded(() => decodeTransaction(bytes))
         refusedOrDecoded(() => decodeEntry(bytes))

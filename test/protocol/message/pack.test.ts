@@ -1,6 +1,6 @@
 // The walk over bytes before they are decoded: everything that pack makes passes, and nothing that lies does.
 import { strict as assert } from 'node:assert'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { MessageError } from '../../../protocol/message/errors.ts'
 import { pack, unpack } from '../../../protocol/message/pack.ts'
 
@@ -13,8 +13,8 @@ const plain = fc.letrec<{ value: unknown }>((tie) => ({
 })).value
 
 describe('protocol / message / pack', () => {
-  it('brings plain values back', () => {
-    fc.assert(
+  it('brings plain values back', async () => {
+    await fc.assert(
       fc.property(plain, (value) => {
         const back = unpack(pack([value]))
         assert.deepEqual(JSON.stringify(back), JSON.stringify([value]))

@@ -1,6 +1,6 @@
 // The plan of assignments: sticky, spread, never onto who is unable; a second plan on top of the first changes nothing.
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { planAssignments } from '../../../protocol/ownership/assignments.ts'
 import type { Candidate } from '../../../protocol/ownership/types.ts'
 
@@ -31,12 +31,12 @@ describe('protocol / ownership / assignments', () => {
     assert.equal(planAssignments(one, table, [peer('a'), peer('b')], progress, 11_000)[0]?.peer, 'b')
     assert.deepEqual(planAssignments(one, table, [peer('a')], progress, 11_000), [])
   })
-  it('holds its promises for every table and every set of candidates', () => {
+  it('holds its promises for every table and every set of candidates', async () => {
     const candidates = fc.uniqueArray(fc.record({
       peer: fc.constantFrom('a', 'b', 'c', 'd', 'e'), state: fc.constantFrom('alive' as const, 'suspect' as const, 'dead' as const, 'left' as const), able: fc.boolean(),
     }), { selector: (one) => one.peer })
     const tables = fc.uniqueArray(fc.record({ work: fc.constantFrom(...works), peer: fc.constantFrom('a', 'b', 'c', 'z'), epoch: fc.integer({ min: 1, max: 9 }) }), { selector: (one) => one.work })
-    fc.assert(fc.property(candidates, tables, (peers, table) => {
+    await fc.assert(fc.property(candidates, tables, (peers, table) => {
       const plan = planAssignments(works, table, peers, [], 0)
       for (const change of plan) {
         const chosen = peers.find((one) => one.peer === change.peer)

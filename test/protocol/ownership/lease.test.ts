@@ -1,6 +1,6 @@
 // Leases: the holder always stops before the leader lets others take over, whatever the network does.
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { createLeaseGrantor, createLeaseHolder } from '../../../protocol/ownership/lease.ts'
 import { leaseMs, leaseStopMs, takeoverMs } from '../../../protocol/ownership/limits.ts'
 
@@ -49,9 +49,13 @@ describe('protocol / ownership / lease grantor', () => {
     grantor.deposed()
     assert.equal(grantor.expired('a', 1e9), false)
   })
-  it('never expires before the holder has had its 2 s to stop, with delays and clocks 5 % apart (P12, P24)', () => {
+  it('never expires before the holder has had its 2 s to stop, with delays and clocks 5 % apart (P12, P24)',
+    async () => {
     const delay = fc.integer({ min: 0, max: 9000 })
-    fc.assert(fc.property(fc.array(fc.tuple(fc.integer({ min: 0, max: 4000 }), delay, delay, fc.boolean()), { maxLength: 20 }), fc.double({ min: 0.95, max: 1.05, noNaN: true }), (asks, drift) => {
+    await fc.assert(fc.property(
+      fc.array(fc.tuple(fc.integer({ min: 0, max: 4000 }), delay, delay, fc.boolean()), { maxLength: 20 }),
+      fc.double({ min: 0.95, max: 1.05, noNaN: true }),
+      (asks, drift) => {
       const holder = createLeaseHolder()
       const grantor = createLeaseGrantor()
       grantor.elected(['h'], 0)

@@ -1,7 +1,7 @@
 // Messages about paths come back as they were sent, and whatever else a machine sends is refused with the one error of
 // decoding.
 import { deepEqual, equal, ok, throws } from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { MessageError } from '../../../protocol/message/errors.ts'
 import { packetSizes } from '../../../protocol/paths/limits.ts'
 import { decodePathMessage, encodePathMessage, type PathMessage } from '../../../protocol/paths/messages.ts'
@@ -32,11 +32,11 @@ const messages: fc.Arbitrary<PathMessage> = fc.record(
   },
   { noNullPrototype: true },
 )
-const [sample] = fc.sample(messages, seeded) as [PathMessage]
+const [sample] = (await fc.sample(messages, seeded)) as [PathMessage]
 
 describe('paths / messages', () => {
-  it('come back as they were', () => {
-    fc.assert(
+  it('come back as they were', async () => {
+    await fc.assert(
       fc.property(messages, (message) => deepEqual(decodePathMessage(encodePathMessage(message)), message)),
       seeded,
     )
@@ -54,8 +54,8 @@ describe('paths / messages', () => {
     deepEqual(decodePathMessage(encodePathMessage(old)), old)
   })
 
-  it('a padded probe makes an IP packet of exactly its size', () => {
-    fc.assert(
+  it('a padded probe makes an IP packet of exactly its size', async () => {
+    await fc.assert(
       fc.property(messages, fc.constantFrom(1_420, ...packetSizes), (message, size) => {
         equal(encodePathMessage({ ...message, kind: 'probe', advert: undefined, size }).length + 28, size)
       }),
@@ -63,8 +63,8 @@ describe('paths / messages', () => {
     )
   })
 
-  it('damaged bytes are refused by a MessageError, or are another message', () => {
-    fc.assert(
+  it('damaged bytes are refused by a MessageError, or are another message', async () => {
+    await fc.assert(
       fc.property(messages, fc.nat(), fc.nat(255), (message, at, byte) => {
         const bytes = Uint8Array.from(encodePathMessage(message))
         bytes[at % bytes.length] = byte

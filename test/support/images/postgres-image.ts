@@ -29,7 +29,7 @@ export function withDependencies(...wanted: readonly string[]): readonly string[
  * all the rest.
  */
 function askForPackages(): readonly string[] {
-  const needed = withDependencies('postgresql').filter(
+  const needed = withDependencies('postgresql', 'libatomic1').filter(
     (name) => /^(lib|zlib|tzdata$|postgresql-(client-)?\d+$)/.test(name) && !/llvm|z3|perl|^libc-|^libdb/.test(name),
   )
   return [...needed.toSorted(), 'busybox-static']

@@ -38,7 +38,7 @@ ahead() {
 }
 
 runtime() {
-  '/n/node' '--no-memory-protection-keys' '--v8-pool-size=1' '--expose-gc' '--flush-baseline-code' '--scavenger-max-new-space-capacity-mb=8' '--heap-growing-percent=50' '--invocation-count-for-turbofan=60000' '/s/main.ts' 'runtime-repair' '/var/lib/containerd'
+  '/n/node' '--no-memory-protection-keys' '--v8-pool-size=1' '--expose-gc' '--flush-baseline-code' '--heap-growing-percent=50' '--invocation-count-for-turbofan=60000' '/s/main.ts' 'runtime-repair' '/var/lib/containerd'
   [ $? != 75 ] && (
     echo $BASHPID > /run/containerd/shoal-runtime.pid
     exec containerd -c '/h/m1/containerd.toml'
@@ -60,5 +60,5 @@ NO_PROXY="${NO_PROXY:-${no_proxy:-}},localhost,.svc,.cluster.local,127.0.0.0/8,1
 ) &
 while sleep 600; do '/s/daemon/rotate-logs.sh' /var/log/*.log; done &
 supervise warden '/s/kubelet/unique/warden.sh' &
-supervise daemon ahead '/n/node' '--no-memory-protection-keys' '--v8-pool-size=1' '--expose-gc' '--flush-baseline-code' '--scavenger-max-new-space-capacity-mb=8' '--heap-growing-percent=50' '--invocation-count-for-turbofan=60000' '/s/main.ts' 'daemon' '--name' 'peer-1' &
+supervise daemon ahead '/n/node' '--no-memory-protection-keys' '--v8-pool-size=1' '--expose-gc' '--flush-baseline-code' '--heap-growing-percent=50' '--invocation-count-for-turbofan=60000' '/s/main.ts' 'daemon' '--name' 'peer-1' &
 while :; do wait; sleep 1; done

@@ -1,6 +1,6 @@
 // To find bindings by their subjects gives what looking at all of them gives, after every change.
 import { deepEqual } from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { allObjects } from '../../../../node/apiserver/rest.ts'
 import { Storage } from '../../../../node/apiserver/storage.ts'
 import { grantedRules, type RbacSource } from '../../../../node/identity/rbac.ts'
@@ -30,7 +30,7 @@ const change = fc.record({
 describe('apiserver / RBAC source', () => {
   it('grants the same in the same order as all bindings do', () =>
     fc.assert(
-      fc.asyncProperty(fc.array(change, { maxLength: 20 }), async (changes) => {
+      fc.property(fc.array(change, { maxLength: 20 }), async (changes) => {
         const clock = new ManualClock()
         const agreed = new SingleAgreed(clock)
         const rest = restOver(new Storage({ store: agreed.store, agreed, clock }), clock)

@@ -1,7 +1,7 @@
 // Binary bodies: samples of the reference server decode to the JSON that it shows for the same object; damaged ones are
 // refused and nothing else happens.
 import { deepStrictEqual, ok, throws } from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { decodeProtobuf, ProtobufError } from '../../../../node/apiserver/bodies/protobuf.ts'
 import { isObject } from '../../../../node/objects/encoding.ts'
 import type { Json, JsonObject } from '../../../../node/objects/json.ts'
@@ -49,9 +49,9 @@ describe('apiserver / protobuf', () => {
     throws(() => decodeProtobuf(Buffer.from([0x6b, 0x38, 0x73, 0x00])), ProtobufError)
   })
 
-  it('damaged bytes decode or are refused, and never do more', () => {
+  it('damaged bytes decode or are refused, and never do more', async () => {
     const whole = Buffer.from(samples[0]?.protobuf ?? '', 'base64')
-    fc.assert(fc.property(fc.nat(whole.length - 1), fc.nat(255), fc.nat(whole.length), (at, value, end) => {
+    await fc.assert(fc.property(fc.nat(whole.length - 1), fc.nat(255), fc.nat(whole.length), (at, value, end) => {
       const damaged = Buffer.from(whole.subarray(0, end))
       if (at < damaged.length) damaged[at] = value
       try {

@@ -1,6 +1,6 @@
 // Selecting by stored bytes gives what selecting decoded objects gives, and decodes less.
 import { equal } from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { Storage } from '../../../../node/apiserver/storage.ts'
 import { readListOptions, selects, storedSelector } from '../../../../node/apiserver/verbs/list-options.ts'
 import { encodeObject } from '../../../../node/objects/encoding.ts'
@@ -15,7 +15,7 @@ describe('apiserver / list options', () => {
   const pods = restOver(storage, clock).kinds.stored('', 'pods')!
   const selectionOf = (query: Record<string, string>) => readListOptions(new URLSearchParams(query), pods).selection
 
-  it('selects by bytes what it selects of objects, also if labels and annotations look like fields', () => {
+  it('selects by bytes what it selects of objects, also if labels and annotations look like fields', async () => {
     const value = fc.constantFrom('', 'a', 'ab', 'b')
     const key = fc.constantFrom('name', 'nodeName', 'app', 'example.com/app')
     const texts = fc.dictionary(key, fc.oneof(value, fc.constant('"nodeName":"a"'), fc.constant('ä\\"')), {
@@ -34,7 +34,7 @@ describe('apiserver / list options', () => {
     const field = fc
       .tuple(fc.constantFrom('metadata.name', 'spec.nodeName', 'status.phase'), fc.constantFrom('=', '!='), value)
       .map((parts) => parts.join(''))
-    fc.assert(
+    await fc.assert(
       fc.property(
         pod,
         fc.array(label, { maxLength: 2 }),

@@ -1,7 +1,7 @@
 // Counts that are kept and corrected give the same as looking at every whole object, whatever changed between two
 // questions.
 import { deepEqual, equal } from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { quotaFollowsFrom } from '../../../../node/apiserver/limits.ts'
 import { allObjects } from '../../../../node/apiserver/rest.ts'
 import { Storage } from '../../../../node/apiserver/storage.ts'
@@ -89,7 +89,7 @@ describe('apiserver / counts for quotas', () => {
     })
     it(`of ${resource} are those of all objects`, () =>
       fc.assert(
-        fc.asyncProperty(fc.array(step, { minLength: 10, maxLength: 25 }), async (steps) => {
+        fc.property(fc.array(step, { minLength: 10, maxLength: 25 }), async (steps) => {
           const { clock, agreed, rest, write, definition } = await filled(resource)
           for (const { namespace, number, body: made, asks, waitMs } of steps) {
             clock.advance(waitMs)

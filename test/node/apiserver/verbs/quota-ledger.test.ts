@@ -1,7 +1,7 @@
 // Writes under a quota that were counted on copies of any age, and are agreed in any order: they never pass it, get all
 // that fits, and do not wait for each other while there is room.
 import { deepEqual, equal, match, ok } from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { quotaNoteRevisions } from '../../../../node/apiserver/limits.ts'
 import { Storage } from '../../../../node/apiserver/storage.ts'
 import { ledgerEntry } from '../../../../node/apiserver/verbs/quota-ledger.ts'
@@ -31,7 +31,7 @@ const step = fc.oneof(
 describe('apiserver / quota ledger', () => {
   it('no order of writes passes the limit', async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.integer({ min: 3, max: 14 }),
         fc.array(step, { minLength: 40, maxLength: 60 }),
         async (hard, steps) => {

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { zstdDecompressSync } from 'node:zlib'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   backupDamaged,
   backupSealed,
@@ -108,7 +108,7 @@ describe('backup / file', () => {
     const whole = allOf(await read(file))
     const start = file.indexOf('\n', file.indexOf('\n') + 1) + 1
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.integer({ min: start, max: file.length - 1 }),
         fc.integer({ min: 1, max: 255 }),
         async (at, by) => {

@@ -37,7 +37,7 @@ class ScriptedPeer {
   constructor({ server: { certificate, key, ca } }: TestCertificates) {
     this.#server = createSecureServer({ cert: certificate, key, ca, requestCert: true })
     this.#server.on('session', (session) => void this.#sessions.add(session))
-    this.#server.on('stream', (stream, headers) => {
+    this.#server.on('stream', (stream: ServerHttp2Stream, headers) => {
       stream.on('error', () => undefined)
       this.requests.push(`${headers[':method']} ${headers[':path']}`)
       this.script(stream, headers[':path'] ?? '')

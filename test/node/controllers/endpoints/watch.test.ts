@@ -1,7 +1,7 @@
 // Which Services hear of a change, and which Pods a Service has: the same as if all were compared, and without
 // comparing all.
 import { deepEqual, ok } from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { ChangeListener } from '../../../../node/client/informer.ts'
 import { type Change, keyOf, ObjectCache } from '../../../../node/client/object-cache.ts'
 import type { ApiObject } from '../../../../node/client/types.ts'
@@ -44,10 +44,10 @@ describe('controllers / endpoints / watch', () => {
   const matches = (selector: Labels, labels: Labels): boolean =>
     Object.keys(selector).length > 0 && Object.entries(selector).every(([key, value]) => labels[key] === value)
 
-  it('finds by labels what comparing everything finds', () => {
+  it('finds by labels what comparing everything finds', async () => {
     const namespace = fc.constantFrom('a', 'b')
     const labels = fc.dictionary(fc.constantFrom('app', 'tier', 'part'), fc.constantFrom('x', 'y', 'long'))
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(fc.tuple(namespace, labels), { maxLength: 8 }),
         fc.array(fc.tuple(namespace, labels, labels), { maxLength: 8 }),

@@ -47,10 +47,12 @@ describe('controllers / hpa / rate', () => {
     deepEqual(limit(9, 3, none, { ...one, scaleDown: { ...one.scaleDown, selectPolicy: 'Disabled' } }), [9, 'ReadyForNewScale', 'ScaleDownLimit', true])
   })
 
-  it('agrees with a twin that tries every size', () => {
+  it('agrees with a twin that tries every size', async () => {
     const drawn = array(record({ type: constantFrom('Pods', 'Percent'), value: integer({ min: 1, max: 150 }), periodSeconds: integer({ min: 1, max: 60 }) }), { minLength: 1, maxLength: 3 })
     const changes = array(record({ added: integer({ min: -3, max: 3 }), secondsAgo: integer({ min: 0, max: 90 }) }), { maxLength: 4 })
-    check(property(drawn, changes, constantFrom('Max', 'Min'), constantFrom<('up' | 'down')[]>('up', 'down'), integer({ min: 15, max: 60 }), (given, made, selectPolicy, way, current) => {
+    await check(property(drawn, changes, constantFrom('Max', 'Min'), constantFrom<('up' | 'down')[]>('up', 'down'),
+      integer({ min: 15, max: 60 }),
+      (given, made, selectPolicy, way, current) => {
       // Percentages downwards are cut to whole Pods as the reference cuts them, which a twin could only repeat: the tables hold them.
       const policies = way === 'down' ? given.map((policy) => ({ ...policy, type: 'Pods' as const })) : given
       const history = made.map(({ added, secondsAgo }) => ({ added, atMs: nowMs - secondsAgo * 1000 }))

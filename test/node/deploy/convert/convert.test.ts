@@ -1,6 +1,6 @@
 // What services become: workloads, containers, and the same bytes for the same project.
 import { deepEqual, equal, match, notEqual, ok, throws } from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { convert } from '../../../../node/deploy/convert/convert.ts'
 import { literal } from '../../../../node/deploy/convert/environment.ts'
 import { expand } from '../../../../node/kubelet/spec/expansion.ts'
@@ -45,9 +45,9 @@ describe('deploy / convert', () => {
     equal(surges('network_mode: host, volumes: [./data:/data]'), undefined)
   })
 
-  it('writes any text so that the kubelet expands it to itself', () => {
+  it('writes any text so that the kubelet expands it to itself', async () => {
     const text = fc.string({ unit: fc.constantFrom('$', '(', ')', 'A', ' ', '\n'), maxLength: 12 })
-    fc.assert(
+    await fc.assert(
       fc.property(text, (each) => expand(literal(each), () => 'replaced') === each),
       { seed: 42, numRuns: 500 },
     )

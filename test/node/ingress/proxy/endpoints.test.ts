@@ -1,6 +1,6 @@
 // A table that was told of changed endpoints leads where a new table would.
 import { deepEqual } from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { endpointNews, Endpoints } from '../../../../node/ingress/proxy/endpoints.ts'
 import { gatewayParts } from '../../../../node/ingress/proxy/gateway-model.ts'
 import { routeTable } from '../../../../node/ingress/proxy/model.ts'
@@ -88,9 +88,9 @@ function outcome(table: ReturnType<typeof tableOf>, endpoints: Endpoints) {
 }
 
 describe('ingress / proxy / endpoints', () => {
-  it('after any changes, routes, rules and copies have the backends of a new table', () => {
+  it('after any changes, routes, rules and copies have the backends of a new table', async () => {
     const some = fc.uniqueArray(fc.integer({ min: 1, max: 9 }), { maxLength: 3 })
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.record({ a: some, b: some, c: some }),
         fc.array(fc.tuple(fc.constantFrom(...names), some)),

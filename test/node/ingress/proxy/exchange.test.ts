@@ -11,6 +11,7 @@ import {
   constants,
   createServer as createHttp2Server,
 } from 'node:http2'
+import type { ServerHttp2Stream } from 'node:http2'
 import { connect, createServer as createTcpServer, type Socket } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { type BackendSession, Http2Sessions } from '../../../../node/ingress/proxy/sessions.ts'
@@ -151,7 +152,7 @@ describe('ingress / proxy / exchange', function () {
     it(`breaks an answer off whose backend of HTTP/2 ${how} within it`, async () => {
       let socket: Socket | undefined
       const server = createHttp2Server().on('connection', (one: Socket) => (socket = one))
-      server.on('stream', (stream) => {
+      server.on('stream', (stream: ServerHttp2Stream) => {
         stream.on('error', () => undefined).respond()
         stream.write('half', () => how === 'dies' && socket?.destroy())
       })

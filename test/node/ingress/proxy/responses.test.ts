@@ -1,6 +1,6 @@
 // Responses of HTTP/1.1 as bytes: the same whichever way they are cut, and malformed wherever their end is in doubt.
 import { deepEqual, equal } from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { ResponseReader } from '../../../../node/ingress/proxy/responses.ts'
 import { responseByNode } from '../../../support/ingress/node-parsers.ts'
 
@@ -62,7 +62,7 @@ const responses = fc
   })
 
 describe('ingress / proxy / responses', () => {
-  it('reads the same whichever way the bytes are cut', () => {
+  it('reads the same whichever way the bytes are cut', async () => {
     const whole = { result: 'whole', status: 200, trailers: '', keptMs: Number.POSITIVE_INFINITY }
     const cases = [
       [
@@ -82,7 +82,7 @@ describe('ingress / proxy / responses', () => {
         { ...whole, result: 'incomplete', headers: '', body: 'to the end', keptMs: 0 },
       ],
     ] as const
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.nat(), { maxLength: 30 }), (cuts) => {
         for (const [text, expected] of cases) deepEqual(read(text, cuts), expected)
       }),
@@ -92,7 +92,7 @@ describe('ingress / proxy / responses', () => {
 
   it('reads what node:http reads, ends at the same byte, and keeps no connection with a byte more', async () => {
     await fc.assert(
-      fc.asyncProperty(responses, fc.array(fc.nat()), async ({ method, text, endsWithConnection }, cuts) => {
+      fc.property(responses, fc.array(fc.nat()), async ({ method, text, endsWithConnection }, cuts) => {
         const expected = await responseByNode(text, method)
         for (const places of [[], cuts, Array.from(text, (_, at) => at)]) {
           const { result, status, headers, body, trailers } = read(text, places, method)
@@ -137,10 +137,10 @@ describe('ingress / proxy / responses', () => {
       equal(read(text).result, 'malformed', text.slice(0, 99))
   })
 
-  it('takes LF alone for the end of a header line, however the bytes are cut, and keeps no such connection', () => {
+  it('takes LF alone for the end of a header line, however the bytes are cut, and keeps no such connection', async () => {
     const lineEnds = fc.array(fc.constantFrom('\n', '\r\n'), { minLength: 5, maxLength: 5 })
     const body = 'a\n\nb\r\n\r\n'
-    fc.assert(
+    await fc.assert(
       fc.property(lineEnds, fc.array(fc.nat()), (ends, cuts) => {
         const lines = ['HTTP/1.1 103 Early Hints', '', 'HTTP/1.1 200 OK', 'Content-Length: 8', '']
         const keptMs = ends.includes('\n') ? 0 : Number.POSITIVE_INFINITY

@@ -4,6 +4,7 @@ import { deepEqual, equal, match } from 'node:assert/strict'
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import { createServer as createHttp2Server, type Http2Session } from 'node:http2'
+import type { ServerHttp2Stream } from 'node:http2'
 import type { AddressInfo } from 'node:net'
 import { type ClientDuplexStream, Client, credentials, Metadata, Server, ServerCredentials, type ServerDuplexStream, type ServerUnaryCall, type ServiceError, status } from '@grpc/grpc-js'
 import { createAuthority, createPrivateKeyPem } from '../../../../node/identity/ca.ts'
@@ -146,7 +147,7 @@ describe('ingress / proxy / sessions', () => {
     const sessions: Http2Session[] = []
     const short = createHttp2Server()
     short.on('session', (session) => void sessions.push(session))
-    short.on('stream', (stream) => {
+    short.on('stream', (stream: ServerHttp2Stream) => {
       stream.respond({ ':status': 200, 'content-type': 'application/grpc' }, { waitForTrailers: true })
       stream.on('wantTrailers', () => stream.sendTrailers({ 'grpc-status': '0' }))
       stream.end(Buffer.from([0, 0, 0, 0, 2, 104, 105]))

@@ -1,6 +1,6 @@
 // Which archived logs go: the limits hold, and those who use little lose nothing.
 import { deepEqual, ok } from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { planRemovals, type RetainedLog } from '../../../../node/kubelet/logs/retention.ts'
 
 const block = 4096
@@ -23,7 +23,7 @@ describe('kubelet / logs / retention', () => {
     deepEqual(planRemovals([...quiet, ...short], { ...roomy, files: 5_003 }, 9_000), short.slice(0, 1_000))
   })
 
-  it('keeps to the limits, and spares a namespace that is within its share', () => {
+  it('keeps to the limits, and spares a namespace that is within its share', async () => {
     const entry = fc.tuple(fc.constantFrom('a', 'b'), fc.string({ maxLength: 1 }), fc.integer({ min: 1, max: 9 }))
     const limit = fc.integer({ min: 8, max: 40 })
     const property = fc.property(fc.array(entry, { size: 'medium' }), limit, limit, (entries, blocks, files) => {
@@ -35,6 +35,6 @@ describe('kubelet / logs / retention', () => {
       ok(kept.reduce((sum, log) => sum + Math.max(block, log.sizeBytes), 0) <= blocks * block)
       deepEqual(kept.slice(0, 3), quiet)
     })
-    fc.assert(property, { seed: 1 })
+    await fc.assert(property, { seed: 1 })
   })
 })

@@ -1,7 +1,7 @@
 // The plan of a Pod as tables: what is there, what comes next. Kubernetes documentation: Pod Lifecycle, Init Containers,
 // Sidecar Containers (KEP-753).
 import { deepEqual, equal } from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { planPod } from '../../../../node/kubelet/pod/plan.ts'
 import { specImageAnnotation } from '../../../../node/kubelet/spec/container-notes.ts'
 import type { PodView } from '../../../../node/kubelet/view.ts'
@@ -143,8 +143,9 @@ describe('kubelet / pod / plan / init containers', () => {
 describe('kubelet / pod / plan / properties', () => {
   const state = fc.constantFrom('created', 'running', 'exited', 'unknown')
   const container = fc.record({ name: fc.constantFrom('i', 'main', 'other'), attempt: fc.nat(3), state, exitCode: fc.constantFrom(0, 1, 137), sandboxId: fc.constantFrom('s0', 'old') })
-  it('never starts a container that runs, nor two of one name', () => {
-    fc.assert(fc.property(fc.array(container, { maxLength: 6 }), fc.constantFrom('Always', 'OnFailure', 'Never'), (list, restartPolicy) => {
+  it('never starts a container that runs, nor two of one name', async () => {
+    await fc.assert(fc.property(fc.array(container, { maxLength: 6 }), fc.constantFrom('Always', 'OnFailure', 'Never'),
+      (list, restartPolicy) => {
       const pod = makePod({ restartPolicy, initContainers: [named('i')], containers: [named('main'), named('other')] })
       const containers = list.map((each, index) => makeContainer({ ...each, id: `c${index}`, finishedMs: nowMs })).sort((a, b) => b.attempt - a.attempt)
       const started = planPod(makeView({ pod, sandboxes, containers })).actions.flatMap((action) => (action.kind === 'startContainer' ? [action] : []))

@@ -3,6 +3,7 @@ import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import { createServer } from 'node:http'
 import type { Server } from 'node:http'
 import { createServer as createHttp2 } from 'node:http2'
+import type { ServerHttp2Stream } from 'node:http2'
 import type { AddressInfo } from 'node:net'
 import { newestRelease } from '../../../../node/base/releases.ts'
 import { grpcAttempt, httpAttempt, portNumber, tcpAttempt } from '../../../../node/kubelet/probes/attempts.ts'
@@ -64,7 +65,7 @@ describe('kubelet / probes / attempts', () => {
   it('asks gRPC health services', async () => {
     const h2 = createHttp2()
     let status = 1
-    h2.on('stream', (stream) => {
+    h2.on('stream', (stream: ServerHttp2Stream) => {
       stream.respond({ ':status': 200, 'content-type': 'application/grpc' })
       stream.end(Buffer.from([0, 0, 0, 0, 2, 8, status]))
     })
@@ -80,7 +81,7 @@ describe('kubelet / probes / attempts', () => {
     const h2 = createHttp2()
     let pieceBytes = 1
     let saidBytes = 0
-    h2.on('stream', (stream) => {
+    h2.on('stream', (stream: ServerHttp2Stream) => {
       stream.on('error', () => undefined)
       stream.respond({ ':status': 200 })
       const say = (): void => {

@@ -1,6 +1,6 @@
 // Which resizes a node grants, and in which order; what follows for the containers.
 import { deepEqual, ok } from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { loweredLimits, planActuation, planAllocations, type Tenant } from '../../../../node/kubelet/resize/plan.ts'
 import { enforcedSize } from '../../../../node/kubelet/resize/size.ts'
 import type { Pod, PodSpec } from '../../../../node/objects/generated/core-v1.ts'
@@ -60,9 +60,9 @@ describe('kubelet / resize / plan', () => {
   it('uses room that a later Pod gives back', () =>
     deepEqual(verdicts(grows({ priority: 1 }), tenant([7, 1], [4, 2])), ['granted', 'granted']))
 
-  it('never grants more than the node has', () => {
+  it('never grants more than the node has', async () => {
     const amounts = (max: number): fc.Arbitrary<[number, number]> => fc.tuple(fc.nat({ max }), fc.nat({ max }))
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.tuple(amounts(2), amounts(12), fc.nat({ max: 2 })), { maxLength: 5 }), (wishes) => {
         const tenants = wishes.map(([from, to, priority]) => tenant(from, to, { priority }))
         const planned = planAllocations(tenants, tenants, allocatable)

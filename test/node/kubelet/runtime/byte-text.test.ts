@@ -1,11 +1,11 @@
 // Any bytes survive as text, also joined with others.
 import { deepEqual, equal } from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { bytesOfText, textOfBytes } from '../../../../node/kubelet/runtime/byte-text.ts'
 
 describe('kubelet / runtime / bytes as text', () => {
-  it('come back as they were', () => {
-    fc.assert(
+  it('come back as they were', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 40 }), (bytes) =>
         deepEqual([...bytesOfText(textOfBytes(bytes))], [...bytes]),
       ),

@@ -94,7 +94,7 @@ describe('network / dns / upstreams', () => {
 
   it('fetches the whole of a cut answer for an asker that takes it', async () => {
     const { port } = await resolver(speaking, await reservePort(), answerOf('192.0.2.7', packet.TRUNCATED_RESPONSE))
-    tcp = createServer((socket) => socket.once('data', (asked) => {
+    tcp = createServer((socket) => socket.once('data', (asked: Buffer) => {
       const whole = answerOf('192.0.2.9')
       const length = Buffer.alloc(2)
       length.writeUInt16BE(whole.length)

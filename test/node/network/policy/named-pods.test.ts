@@ -1,6 +1,6 @@
 // Which Pods of other machines a peer watches for its policies: few, and all that its rules are made of.
 import { deepEqual } from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { isolations } from '../../../../node/network/policy/model.ts'
 import { namedPods } from '../../../../node/network/policy/named-pods.ts'
 import { fewWatches, type Narrowing } from '../../../../node/network/selection.ts'
@@ -88,7 +88,7 @@ describe('network / policy / named Pods', () => {
     deepEqual(watches(policy('n0', {}, [{ podSelector: { matchLabels: { 'a b': 'c' } } }])), ['n0 *'])
   })
 
-  it('make the same rules as all Pods, however few watches there may be', () => {
+  it('make the same rules as all Pods, however few watches there may be', async () => {
     const expression = fc.record({
       key: fc.constant('app'),
       operator: fc.constantFrom('In', 'NotIn'),
@@ -107,7 +107,7 @@ describe('network / policy / named Pods', () => {
       { maxLength: 3 },
     )
     const namespace = (name: string): Namespace | undefined => namespaces.find(({ metadata }) => metadata.name === name)
-    fc.assert(
+    await fc.assert(
       fc.property(policies, fc.constantFrom(1, 3, 64), (all, most) => {
         const watched = fewWatches(namedPods(all, own, namespaces), most)
         const known = pods.filter((pod) => own.includes(pod) || watched.some((one) => isIn(pod, one)))

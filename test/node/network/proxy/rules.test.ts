@@ -1,7 +1,7 @@
 // The rules as text: loaded by nft itself in a network namespace of their own, and changed by a few elements only.
 import { doesNotMatch, equal, match, ok } from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { Rule } from '../../../../node/network/proxy/model.ts'
 import { change, chainsOf, elementsOf, slotsFor, wholeTable } from '../../../../node/network/proxy/rules.ts'
 
@@ -48,8 +48,8 @@ describe('network / proxy / rules', () => {
     const elements = elementsOf([rule('10.96.0.80', 80, ['10.244.1.2'])])
     equal(change(elements, elements, chainsOf(elements)), '')
   })
-  it('every slot has a backend, and up to 64 endpoints get one slot each', () => {
-    fc.assert(
+  it('every slot has a backend, and up to 64 endpoints get one slot each', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 5000 }), (count) => {
         const slots = slotsFor(count)
         ok(slots <= 4096 && (count > 64 || slots === count) && (count > 4096 || slots >= count))

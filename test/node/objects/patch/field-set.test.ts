@@ -1,6 +1,6 @@
 // Sets of fields: their JSON form, and their algebra against sets of paths on random input.
 import assert from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { FieldSet, difference, formatFields, intersection, parseFields, pathsOf, union } from '../../../../node/objects/patch/field-set.ts'
 
 const path = fc.array(fc.constantFrom('f:a', 'f:b', 'k:{"name":"x"}', 'v:1'), { minLength: 1, maxLength: 3 })
@@ -17,15 +17,15 @@ function setOf(list: readonly (readonly string[])[]): FieldSet {
 }
 
 describe('objects / patch / field set', () => {
-  it('reads back what it writes', () => {
-    fc.assert(fc.property(paths, (list) => {
+  it('reads back what it writes', async () => {
+    await fc.assert(fc.property(paths, (list) => {
       const set = setOf(list)
       assert.deepEqual(pathsOf(parseFields(formatFields(set))), pathsOf(set))
     }))
   })
 
-  it('computes as plain sets of paths do', () => {
-    fc.assert(fc.property(paths, paths, (left, right) => {
+  it('computes as plain sets of paths do', async () => {
+    await fc.assert(fc.property(paths, paths, (left, right) => {
       const [a, b] = [pathsOf(setOf(left)), pathsOf(setOf(right))]
       assert.deepEqual([...pathsOf(union(setOf(left), setOf(right)))].sort(), [...new Set([...a, ...b])].sort())
       assert.deepEqual([...pathsOf(difference(setOf(left), setOf(right)))].sort(), a.filter((path) => !b.includes(path)).sort())

@@ -1,6 +1,6 @@
 // One change is taken back and others stay: for the schema's lists, for maps, and for random sequences of changes.
 import { deepEqual, equal } from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { Json, JsonObject } from '../../../../node/objects/json.ts'
 import { rootShape, untyped } from '../../../../node/objects/patch/shape.ts'
 import { differences, takeBack } from '../../../../node/objects/patch/take-back.ts'
@@ -78,8 +78,8 @@ describe('objects / patch / take back', () => {
     fc.oneof(fc.integer({ min: 0, max: 3 }), fc.dictionary(fc.constantFrom('x', 'y'), fc.integer({ min: 0, max: 3 }))),
   )
 
-  it('of a sequence of changes, newest first, leads back to the first state', () => {
-    fc.assert(
+  it('of a sequence of changes, newest first, leads back to the first state', async () => {
+    await fc.assert(
       fc.property(fc.array(value, { minLength: 1, maxLength: 6 }), (states) => {
         let now: Json | undefined = states.at(-1)
         for (let at = states.length - 1; at > 0; at--) {
@@ -93,8 +93,8 @@ describe('objects / patch / take back', () => {
     )
   })
 
-  it('leaves nothing of the change but its conflicts', () => {
-    fc.assert(
+  it('leaves nothing of the change but its conflicts', async () => {
+    await fc.assert(
       fc.property(value, value, value, (before, after, now) => {
         const { value: taken, conflicts } = takeBack(before, after, now, untyped)
         const left = new Set(conflicts.map(({ path }) => path))

@@ -1,6 +1,6 @@
 // The plan of who holds the state: each rule by a case, and that its steps come to an end.
 import { deepEqual, equal, ok } from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { type Candidate, type HoldersView, planHolders } from '../../../../node/peer/holders/plan.ts'
 import { standingOf, type StoredRole } from '../../../../protocol/base/roles.ts'
 
@@ -97,7 +97,7 @@ describe('peer / holders / plan', () => {
     equal(step([a, b, c, open]), '+open -b')
   })
 
-  it('comes to rest, never with fewer live holders, and touches no guest and no voter', () => {
+  it('comes to rest, never with fewer live holders, and touches no guest and no voter', async () => {
     const any = fc.record({
       role: fc.constantFrom<StoredRole>('peer', 'follower', 'guest'),
       zone: fc.constantFrom('', 'p', 'q', 'r'),
@@ -107,7 +107,7 @@ describe('peer / holders / plan', () => {
     })
     const live = (members: readonly Candidate[]): number =>
       members.filter(({ record, presence }) => record.role === 'peer' && presence === 'alive').length
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(any, { maxLength: 25, size: 'max' }), fc.integer({ min: 1, max: 8 }), (given, limit) => {
         let members = [a, ...given.map(({ role, ...about }, at) => machine(`m${at}`, role, about))]
         for (let steps = 0; ; steps++) {

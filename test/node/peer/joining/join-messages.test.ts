@@ -1,6 +1,6 @@
 // What strangers send is read with care, and the signed words differ whenever anything in them does.
 import { strict as assert } from 'node:assert'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { encodeJson, readApplication, readChallenge, readKnock, readWelcome, transcript } from '../../../../node/peer/joining/join-messages.ts'
 
 const parts = {
@@ -16,8 +16,9 @@ describe('peer / join messages', () => {
     assert.deepEqual(readWelcome(encodeJson(refusal)), refusal)
   })
 
-  it('are nothing when they are anything else', () => {
-    fc.assert(fc.property(fc.oneof(fc.uint8Array({ maxLength: 200 }), fc.json().map((text) => Buffer.from(text))), (bytes) => {
+  it('are nothing when they are anything else', async () => {
+    await fc.assert(fc.property(fc.oneof(fc.uint8Array({ maxLength: 200 }), fc.json().map((text) => Buffer.from(text))),
+      (bytes) => {
       assert.equal(readKnock(bytes), undefined)
       assert.equal(readApplication(bytes), undefined)
       assert.equal(readChallenge(bytes), undefined)

@@ -1,12 +1,12 @@
 // Frames survive any way of cutting the stream, and a length beyond the limit ends it.
 import { strict as assert } from 'node:assert'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { FrameReader, joinFrames } from '../../../../node/peer/wire/frames.ts'
 
 describe('peer / frames', () => {
-  it('come back however the stream is cut', () => {
+  it('come back however the stream is cut', async () => {
     const payloads = fc.array(fc.uint8Array({ maxLength: 300 }), { maxLength: 20 })
-    fc.assert(fc.property(payloads, fc.array(fc.integer({ min: 1, max: 97 }), { minLength: 1 }), (sent, cuts) => {
+    await fc.assert(fc.property(payloads, fc.array(fc.integer({ min: 1, max: 97 }), { minLength: 1 }), (sent, cuts) => {
       const block = joinFrames(sent)
       const reader = new FrameReader(300)
       const read: Uint8Array[] = []

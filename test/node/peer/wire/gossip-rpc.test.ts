@@ -1,6 +1,6 @@
 // Parts of a long message of gossipsub say together what it said, in its order, and none is longer than it must be.
 import { strict as assert } from 'node:assert'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { splitRpc } from '../../../../node/peer/wire/gossip-rpc.ts'
 
 const varint = (value: number): number[] =>
@@ -18,12 +18,12 @@ function bodyOf(part: Uint8Array): Buffer {
 }
 
 describe('peer / long messages of gossip', () => {
-  it('are cut between fields', () => {
+  it('are cut between fields', async () => {
     const fields = fc.array(fc.tuple(fc.integer({ min: 1, max: 40 }), fc.integer({ min: 0, max: 700 })), {
       minLength: 1,
       maxLength: 20,
     })
-    fc.assert(
+    await fc.assert(
       fc.property(fields, fc.integer({ min: 1, max: 2_000 }), (list, mostBytes) => {
         const encoded = list.map(field)
         const whole = prefixed(Buffer.concat(encoded))

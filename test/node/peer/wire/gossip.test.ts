@@ -1,6 +1,6 @@
 // The envelope of gossiped batches: only what the named leader signed is opened.
 import { strict as assert } from 'node:assert'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { createPeerKey, peerPublicKey, type PeerKey } from '../../../../node/identity/peer-key.ts'
 import { openEnvelope, sealBatch } from '../../../../node/peer/wire/gossip.ts'
 import { decodeGossipBatch } from '../../../../protocol/message/codec.ts'
@@ -27,7 +27,8 @@ describe('peer / gossip envelope', () => {
 
   it('opens nothing of which a signed byte was changed, and nothing signed by another', async () => {
     const { announcement } = sealBatch(batch, key)
-    fc.assert(fc.property(fc.nat({ max: announcement.length - 1 }), fc.integer({ min: 1, max: 255 }), (at, flip) => {
+    await fc.assert(fc.property(fc.nat({ max: announcement.length - 1 }), fc.integer({ min: 1, max: 255 }),
+      (at, flip) => {
       const changed = Uint8Array.from(announcement)
       changed[at] = (changed[at] ?? 0) ^ flip
       assert.equal(openEnvelope(changed, peerPublicKey), undefined)

@@ -1,7 +1,7 @@
 // Calls of peers at new addresses: read back as written, believed only when signed for this cluster, and answered by members
 // that miss the caller. Real datagrams are the multicast's tests, real peers the cluster's.
 import { strict as assert } from 'node:assert'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { silentLogger } from '../../../../node/base/logger.ts'
 import { createPeerKey } from '../../../../node/identity/peer-key.ts'
 import { encodeCall, Finding, isGenuine, readCall, type Call } from '../../../../node/peer/wire/multicast-call.ts'
@@ -24,8 +24,10 @@ describe('peer / finding', () => {
     assert.equal(encodeCall(key, cluster, Array.from({ length: 60 }, () => addresses[0] ?? '')), undefined)
   })
 
-  it('any bytes are read, or not, without harm', () => {
-    fc.assert(fc.property(fc.oneof(fc.uint8Array({ maxLength: callBytes + 1 }), fc.json().map((text) => Buffer.from(text))), (bytes) => {
+  it('any bytes are read, or not, without harm', async () => {
+    await fc.assert(fc.property(
+      fc.oneof(fc.uint8Array({ maxLength: callBytes + 1 }), fc.json().map((text) => Buffer.from(text))),
+      (bytes) => {
       const call = readCall(bytes)
       if (call !== undefined) isGenuine(call, cluster)
     }))

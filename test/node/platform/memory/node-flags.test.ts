@@ -17,7 +17,8 @@ const semiSpaceMiB = (flags: readonly string[], script?: string): number =>
 
 describe('platform / memory / Node flags', () => {
   it('limit the young generation, and let a thread of the daemon ask for its own', () => {
-    ok(semiSpaceMiB(daemonFlags) <= 16)
+    // V8 sizes it by the machine's memory. Its only flag for that would hold for every thread.
+    ok(semiSpaceMiB(daemonFlags) <= 32)
     equal(semiSpaceMiB(edgeFlags), 8)
     const options = JSON.stringify({ eval: true, resourceLimits: youngRoom(2) })
     equal(semiSpaceMiB(daemonFlags, `new worker_threads.Worker("${printLimit}", ${options})`), 2)

@@ -1,7 +1,7 @@
 // A refusal tells what was changed: by a diff that can be applied, and by the names of the fields where a diff would be
 // long work.
 import { deepEqual, equal, match } from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { shownChange } from '../../../../node/resources/shown/changes.ts'
 import { unifiedDiff } from '../../../../node/resources/shown/unified-diff.ts'
 
@@ -19,9 +19,9 @@ function patched(lines: readonly string[], diff: string): readonly string[] {
 }
 
 describe('resources / shown / changes', () => {
-  it('are a diff that makes the new lines of the old', () => {
+  it('are a diff that makes the new lines of the old', async () => {
     const lines = fc.array(fc.nat(30).map(String), { maxLength: 300, size: 'max' })
-    fc.assert(
+    await fc.assert(
       fc.property(lines, lines, fc.nat(300), (old, added, at) => {
         const now = old.toSpliced(at, 2, ...added).toSpliced(at >> 1, 1)
         deepEqual(patched(old, unifiedDiff(old, now) ?? ''), now)

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { silentLogger } from '../../../../node/base/logger.ts'
 import { HistoryFile } from '../../../../node/store/log/history-file.ts'
 
@@ -37,7 +37,7 @@ describe('store / log / history file', () => {
     assert.deepEqual(read(), memory)
   })
 
-  it('takes a file that is cut short or has a flipped bit for none', () => {
+  it('takes a file that is cut short or has a flipped bit for none', async () => {
     const whole = Buffer.from(format1, 'hex')
     const damages = fc.tuple(fc.nat(whole.length - 1), fc.option(fc.nat(7)))
     const property = fc.property(damages, ([at, bit]) => {
@@ -45,7 +45,7 @@ describe('store / log / history file', () => {
       writeFileSync(join(directory, 'history'), bit === null ? whole.subarray(0, at) : flipped)
       assert.equal(read(), undefined)
     })
-    fc.assert(property, { seed: 1, numRuns: 200 })
+    await fc.assert(property, { seed: 1, numRuns: 200 })
   })
 
   it('warns once if it cannot be written', async () => {

@@ -1,6 +1,6 @@
 // The normal form of paths, what backends are sent, and what a pattern claims.
 import { deepEqual, equal, ok } from 'node:assert/strict'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   afterPrefix,
   normalPath,
@@ -49,9 +49,9 @@ describe('ingress / model / ingress / paths', () => {
       equal(readTarget(written), undefined, written)
   })
 
-  it('sends nothing that a parser of URLs or a second reading takes for another path', () => {
+  it('sends nothing that a parser of URLs or a second reading takes for another path', async () => {
     const parts = fc.constantFrom('/', '/', '.', '..', '%2e', '%2F', '\\', 'a', '%61', ';', '%', '?', '#')
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(parts, { maxLength: 10 }), (all) => {
         const read = readTarget(`/${all.join('')}`)
         if (read === undefined) return

@@ -7,7 +7,7 @@ import { connect } from 'node:net'
 import { Duplex } from 'node:stream'
 import { text } from 'node:stream/consumers'
 import { connect as connectTls } from 'node:tls'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { readServerName } from '../../../../../node/ingress/proxy/doors/client-hello.ts'
 import { readProxyHeader } from '../../../../../node/ingress/proxy/doors/proxy-protocol.ts'
 import { classOf, ingressOf, IngressSite } from '../../../../support/ingress/ingress-site.ts'
@@ -154,7 +154,7 @@ describe('ingress / proxy / doors / clients', () => {
       ],
       ['incomplete', 'invalid', { value: '', usedBytes: 0 }],
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.tuple(fc.nat(250), fc.nat(255)), { maxLength: 4 }), (changes) => {
         const damaged = Buffer.from(hello)
         for (const [at, byte] of changes) damaged[at] = byte

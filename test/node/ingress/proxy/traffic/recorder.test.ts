@@ -4,6 +4,7 @@ import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { createServer, get, type IncomingMessage, type RequestListener } from 'node:http'
 import { connect, createServer as createHttp2Server } from 'node:http2'
+import type { ServerHttp2Stream } from 'node:http2'
 import { buffer } from 'node:stream/consumers'
 import { createGunzip, gunzipSync } from 'node:zlib'
 import { gatewayParts } from '../../../../../node/ingress/proxy/gateway-model.ts'
@@ -149,7 +150,7 @@ describe('ingress / proxy / traffic / recorder', () => {
   })
 
   it('passes on gRPC messages, trailers and metadata that end with a space', async () => {
-    const backend = createHttp2Server().on('stream', (stream, headers) => {
+    const backend = createHttp2Server().on('stream', (stream: ServerHttp2Stream, headers) => {
       const ending = { 'grpc-status': '2', 'grpc-message': 'Output: ', note: ` ${String(headers['note'])} ` }
       if (headers[':path'] === '/at-once') return stream.respond(ending, { endStream: true })
       stream.respond({}, { waitForTrailers: true })
