@@ -51,9 +51,18 @@ export interface RpcOptions {
 /** How messages look: fields in camel case, none missing, numbers and names instead of longs and numbers of enums. */
 export const messageShape = { longs: Number, enums: String, defaults: true, arrays: true, objects: true } as const
 
+/** Otherwise one label or message that is not UTF-8 would fail a whole list of containers. */
+function acceptAnyText(definition: protobuf.ReflectionObject): void {
+  if (definition instanceof protobuf.Type) definition.setOption('features.utf8_validation', 'NONE')
+  else if (definition instanceof protobuf.Namespace) definition.nestedArray.forEach(acceptAnyText)
+}
+
 /** What a file of messages says, with each type's encoder and decoder made when it is first used. */
-export const readDefinitions = (file: URL): protobuf.Namespace =>
-  protobuf.parse(readFileSync(file, 'utf8')).root.resolveAll()
+export function readDefinitions(file: URL): protobuf.Namespace {
+  const { root } = protobuf.parse(readFileSync(file, 'utf8'))
+  acceptAnyText(root)
+  return root.resolveAll()
+}
 
 /** How a method's messages are written and read. */
 export function methodDefinition(method: protobuf.Method): MethodDefinition<object, object> {

@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { createServer } from 'node:http2'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { readDefinitions, RpcClient } from '../../../node/kubelet/rpc.ts'
+import { methodDefinition, readDefinitions, RpcClient } from '../../../node/kubelet/rpc.ts'
 import { RpcServer } from '../../../node/kubelet/rpc-server.ts'
 import { eventually } from '../../support/eventually.ts'
 
@@ -24,6 +24,17 @@ describe('kubelet / rpc', () => {
     await server.listen(path)
     return server
   }
+
+  it('reads an answer with a text that is not UTF-8, in a field and in a map', () => {
+    const { Allocate } = service.methods
+    ok(Allocate !== undefined)
+    const { responseSerialize, responseDeserialize } = methodDefinition(Allocate)
+    const answerWith = (text: string): Buffer =>
+      responseSerialize({ containerResponses: [{ envs: { [text]: text }, mounts: [{ hostPath: text }] }] })
+    const odd = Buffer.from(answerWith('a?').toString('latin1').replaceAll('?', '\u00ff'), 'latin1')
+    deepEqual(responseDeserialize(odd), responseDeserialize(answerWith('a\ufffd')))
+  })
+
   const client = (): RpcClient => new RpcClient(path, { timeoutMs: 10_000, failed: ({ reason }) => new Error(reason) })
   /** What a call comes to, in words. */
   const ask = async (from: RpcClient, signal?: AbortSignal): Promise<string> => {

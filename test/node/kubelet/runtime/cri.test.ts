@@ -81,8 +81,8 @@ describe('kubelet / runtime / cri on a newer runtime than Debian has', () => {
       match(await runtime.watch?.(() => undefined) ?? '', /does not implement/)
       const mount = { containerPath: '/d', hostPath: '/h', readonly: true, propagation: 'PROPAGATION_PRIVATE', recursiveReadOnly: true } as const
       await runtime.createContainer('s', { ...containerConfig('uid', image, []), mounts: [mount] }, sandboxConfig('uid', '/none', '/none'))
-      // Path and source, read-only (3), private (5), and all below read-only too (8).
-      match(asked[0]?.toString('hex') ?? '', /0a022f6412022f68180128004001/)
+      // Path and source, read-only (3), and all below read-only too (8). Private (5) is the default, and left out.
+      match(asked[0]?.toString('hex') ?? '', /0a022f6412022f6818014001/)
     } finally {
       runtime.close()
       server.forceShutdown()
