@@ -3,7 +3,7 @@
 import { answer, benchOptions } from './figures.ts'
 import { besideEtcd } from './writes.ts'
 
-const loads = [{ clients: 64, ratioAtLeast: 5 }] as const
+const loads = [{ clients: 64, ratioAtLeast: 5, ratioGoal: 1, p99RatioAtMost: 1.5 }] as const
 
 if (import.meta.main) {
   const options = benchOptions(process.argv.slice(2))
