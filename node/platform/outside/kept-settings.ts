@@ -24,7 +24,7 @@ function unlessAbsent<T>(read: () => T, otherwise: T): T {
 const textOf = (file: string): string => unlessAbsent(() => linesOf(savedText(readFileSync(file))).join('\n'), '')
 
 /** The variables in a file such as /etc/environment; none if this user has no such file. */
-export const variablesInFile = (file: string): Variables => parseEnv(textOf(file))
+export const variablesInFile = (file: string): Variables => ({ ...parseEnv(textOf(file)) })
 
 /** Those of the machine whose files lie below `root`. */
 export const keptProxyVariables = (root: string): Variables => variablesInFile(join(root, proxyFile))

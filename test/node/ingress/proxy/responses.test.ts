@@ -137,7 +137,7 @@ describe('ingress / proxy / responses', () => {
       equal(read(text).result, 'malformed', text.slice(0, 99))
   })
 
-  it('takes LF alone for the end of a header line, however the bytes are cut, and keeps no such connection', async () => {
+  it('lets LF alone end a header line, however the bytes are cut, and keeps no such connection', async () => {
     const lineEnds = fc.array(fc.constantFrom('\n', '\r\n'), { minLength: 5, maxLength: 5 })
     const body = 'a\n\nb\r\n\r\n'
     await fc.assert(
