@@ -43,6 +43,8 @@ export class CpuWeights {
   readonly #deps: CpuWeightsDeps
   readonly #run: CoalescedRun
   #inForce: ReadonlyMap<string, number> = new Map()
+  /** The uids of Pods whose groups are made, though no list of the runtime may show that yet. */
+  #started = new Set<string>()
 
   constructor(deps: CpuWeightsDeps) {
     this.#deps = deps
@@ -57,12 +59,23 @@ export class CpuWeights {
     this.#run.changed()
   }
 
+  /**
+   * The Pod's sandbox runs. Until its group is weighed, it counts like a request for a whole core, and its start would
+   * starve the Pods that serve.
+   */
+  sandboxStarted(podUid: string): void {
+    this.#started.add(podUid)
+    this.changed()
+  }
+
   stop(): Promise<void> {
     return this.#run.stop()
   }
 
   async #apply(): Promise<void> {
-    const wanted = planWeights(this.#deps.pods(), this.#deps.isMade)
+    const pods = this.#deps.pods()
+    this.#started = this.#started.intersection(new Set(pods.map((pod) => identityOf(pod).uid)))
+    const wanted = planWeights(pods, (uid) => this.#started.has(uid) || this.#deps.isMade(uid))
     const before = this.#inForce
     const now = new Map<string, number>()
     for (const [group, shares] of wanted) {

@@ -324,6 +324,7 @@ class NodeKubelet implements Kubelet {
       images: this.#images,
       volumes: this.#volumes,
       podCgroups: this.#pressure,
+      cpuWeights: this.#weights,
       userRanges: this.#userRanges,
       devices: this.#devices,
       recorder: this.#recorder,

@@ -24,6 +24,7 @@ import type { LogKeeper } from '../logs/keeper.ts'
 import { readPodObjects, readRuntimeHandler, readServices } from '../objects-reader.ts'
 import type { PodObjects } from '../objects-reader.ts'
 import { type HandlerDeps, runHook } from '../probes/handlers.ts'
+import type { CpuWeights } from '../cpu-weights.ts'
 import type { PodCgroups } from '../pod-cgroups.ts'
 import type { ContainerConfig, IdMapping, RuntimeDevice, RuntimeMount, RuntimeContainerStatus, SandboxConfig } from '../runtime/types.ts'
 import type { UserRanges } from '../user-ranges.ts'
@@ -68,6 +69,7 @@ export interface StarterDeps extends HandlerDeps {
   readonly logs: Pick<LogKeeper, 'record' | 'removeInstance' | 'removeInstanceLater' | 'removePod'>
   readonly devices: Pick<Devices, 'fit'>
   readonly podCgroups: Pick<PodCgroups, 'bound'>
+  readonly cpuWeights: Pick<CpuWeights, 'sandboxStarted'>
   readonly userRanges: Pick<UserRanges, 'of'>
   readonly transport: Transport
   readonly recorder: EventRecorder
@@ -166,6 +168,7 @@ export class Starter {
     await mkdir(this.logFolder(pod), { recursive: true })
     void this.#deps.logs.record(this.logFolder(pod))
     await this.#deps.runtime.runSandbox(await this.sandboxConfig(pod, attempt), await readRuntimeHandler(this.#deps.transport, pod))
+    this.#deps.cpuWeights.sandboxStarted(identityOf(pod).uid)
   }
 
   /** Sets up the Pod's volumes, or refreshes them. Throws volumeFailed. */

@@ -16,6 +16,20 @@ describe('kubelet / processor shares', () => {
       besteffort: 2, 'besteffort/podc': 2, burstable: 3584, 'burstable/poda': 512, 'burstable/podb': 2048,
     })
   })
+  it('are written for a new sandbox before the runtime has listed it', async () => {
+    const written: string[] = []
+    const weights = new CpuWeights({
+      clock: new ManualClock(),
+      logger: silentLogger,
+      pods: () => [asking('a', '10m'), asking('b', '10m')],
+      isMade: () => false,
+      set: (group, shares) => Promise.resolve(written.push(`${group} ${shares}`) > 0),
+    })
+    weights.sandboxStarted('a')
+    await settle()
+    deepEqual(written, ['besteffort 2', 'burstable/poda 10', 'burstable 20'])
+    await weights.stop()
+  })
   it('are written when they change, and again where the group was not there yet', async () => {
     let pods = [asking('a', '1')]
     const written: string[] = []

@@ -57,6 +57,7 @@ describe('kubelet / pod / starter', () => {
         removePod: () => Promise.resolve(),
       },
       podCgroups: { bound: () => Promise.resolve() },
+      cpuWeights: { sandboxStarted: (uid) => void events.push(`weighed ${uid}`) },
       userRanges: new UserRanges(join(folder, 'pods')),
       devices: { fit: () => Promise.resolve(undefined) },
       recorder: { event: (_, type, reason, text) => events.push(`${type} ${reason} ${text}`) },
@@ -82,6 +83,10 @@ describe('kubelet / pod / starter', () => {
     match(readFileSync(config?.mounts[1]?.hostPath ?? '', 'utf8'), /^10\.244\.0\.5\tweb$/m)
     deepEqual([config?.linux.resources?.memoryLimitInBytes, config?.metadata.attempt, config?.logPath], [1024 ** 2, 2, 'main/2.log'])
     deepEqual(events.map((each) => each.split(' ')[1]), ['Pulled', 'Created', 'Started'])
+  })
+  it('has the Pod weighed as soon as its sandbox runs', async () => {
+    await starter.createSandbox(makePod(), 0)
+    deepEqual(events, ['weighed uid-1'])
   })
   it('holds back during a rehearsal what no rule can cut off: the host network, and data elsewhere', async () => {
     const container = named('main', { volumeMounts: [{ name: 'data', mountPath: '/data' }] })
