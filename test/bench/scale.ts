@@ -10,6 +10,7 @@ import { measureFirst } from './busy.ts'
 import { BenchCluster, describeLoad, isServing, secondsUntil, webPods } from './cluster.ts'
 import { describeKnocks, type Door, Knocking, type Knocks, webDoors } from './doors.ts'
 import { answer, benchOptions, count, type Figure, timerSpread } from './figures.ts'
+import { weighPodsAsInstalled } from './parts/pod-weight.ts'
 
 const bounds = { firstNewPodSeconds: 25, failedRequests: 0 } as const
 const few = 3
@@ -146,6 +147,7 @@ async function measure(cluster: BenchCluster, quick: boolean, say: Say): Promise
   const client = await cluster.client(cluster.names[0] ?? '')
   const trial = await prepare(cluster, client, say)
   await trial.settled(few)
+  await weighPodsAsInstalled(cluster)
   const rounds: ReadonlyMap<string, Knocks>[] = []
   for (let turn = 0; turn < (quick ? 2 : 10); turn++) rounds.push(await trial.round(turn))
   const first: number[] = []
