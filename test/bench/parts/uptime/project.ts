@@ -69,6 +69,7 @@ export async function writeProject(folder: string, options: ProjectOptions): Pro
   await build({
     entryPoints: [join(import.meta.dirname, 'web-service.ts')],
     outfile: join(folder, 'web-service.cjs'),
+    tsconfigRaw: '{}',
     platform: 'node',
     bundle: true,
     minify: true,
