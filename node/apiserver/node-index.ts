@@ -11,7 +11,6 @@ const nodeIndexes = new Map<string, RowIndex>()
 /** The objects of a kind that name this Node anywhere. */
 export function onNode(storage: Storage, definition: ResourceDefinition, node: string): Narrowing {
   const prefix = storage.prefix(definition, '')
-  const index = nodeIndexes.get(prefix) ?? { prefix, valuesOf: ({ value }) => nodeNamesIn(value) }
-  nodeIndexes.set(prefix, index)
+  const index = nodeIndexes.getOrInsertComputed(prefix, () => ({ prefix, valuesOf: ({ value }) => nodeNamesIn(value) }))
   return { index, value: node }
 }

@@ -389,9 +389,7 @@ class Checker {
     const fresh = new Map<string, Type>()
     const renew = (type: Type): Type => {
       if (type.kind === 'parameter') {
-        const known = fresh.get(type.name) ?? this.#known.fresh()
-        fresh.set(type.name, known)
-        return known
+        return fresh.getOrInsertComputed(type.name, () => this.#known.fresh())
       }
       return type.parameters.length === 0 ? type : { ...type, parameters: type.parameters.map(renew) }
     }

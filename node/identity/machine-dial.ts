@@ -57,7 +57,5 @@ const keeping = new WeakMap<WallClock, Agent>()
 /** For requests to other machines. Without `keepsConnections` each has a connection of its own, which ends with it. */
 export function machineAgent(clock: WallClock, keepsConnections: boolean): Agent {
   if (!keepsConnections) return new MachineAgent(clock, {})
-  const agent = keeping.get(clock) ?? new MachineAgent(clock, { keepAlive: true, timeout: idleMs })
-  keeping.set(clock, agent)
-  return agent
+  return keeping.getOrInsertComputed(clock, () => new MachineAgent(clock, { keepAlive: true, timeout: idleMs }))
 }

@@ -6,10 +6,5 @@ const made = new WeakMap<Uint8Array, KeyObject>()
 
 /** The key object of these bytes, made once. The caller must not change them afterwards. */
 export function secretKeyOf(bytes: Uint8Array): KeyObject {
-  let key = made.get(bytes)
-  if (key === undefined) {
-    key = createSecretKey(bytes)
-    made.set(bytes, key)
-  }
-  return key
+  return made.getOrInsertComputed(bytes, () => createSecretKey(bytes))
 }

@@ -23,9 +23,7 @@ export class Copies {
 
   /** What a peer holds; undefined if it does not say it. */
   holdingsOf(peer: string): Promise<Holdings | undefined> {
-    const answer = this.#answers.get(peer) ?? this.#peers.holdings(peer)
-    this.#answers.set(peer, answer)
-    return answer
+    return this.#answers.getOrInsertComputed(peer, () => this.#peers.holdings(peer))
   }
 
   /**

@@ -86,9 +86,7 @@ export class Prepuller implements Startable {
   }
 
   #imagesOf(row: StoredValue): readonly PinnedImage[] {
-    const images = this.#read.get(row) ?? pinnedImagesIn(new TextDecoder().decode(row.value))
-    this.#read.set(row, images)
-    return images
+    return this.#read.getOrInsertComputed(row, () => pinnedImagesIn(new TextDecoder().decode(row.value)))
   }
 
   async #attempt(image: PinnedImage): Promise<void> {

@@ -31,8 +31,11 @@ export class Deliveries {
 
   /** Starts an attempt unless one runs or it is too early. With `mayDelegate`, another peer tries after a failure. */
   start(receiver: Receiver, mayDelegate: boolean): void {
-    const attempts = this.#attempts.get(receiver.id) ?? { isRunning: false, failures: 0, nextMs: 0 }
-    this.#attempts.set(receiver.id, attempts)
+    const attempts = this.#attempts.getOrInsertComputed(receiver.id, () => ({
+      isRunning: false,
+      failures: 0,
+      nextMs: 0,
+    }))
     if (attempts.isRunning || this.#deps.clock.bootMs() < attempts.nextMs) return
     const work =
       receiver.type === 'ping'

@@ -71,9 +71,7 @@ class StoredObjects implements Source {
     if (kind === kinds.secrets && namespace === '') return undefined
     const id = [keyOf(query), fields, labels].join(' ').trim()
     if (query.name === '') return []
-    const items = this.#lists.get(id) ?? this.#select(query)
-    this.#lists.set(id, items)
-    return items
+    return this.#lists.getOrInsertComputed(id, () => this.#select(query))
   }
 
   kindOf(): undefined {

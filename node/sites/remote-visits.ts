@@ -36,8 +36,7 @@ export function visitAnswerer(clock: Clock): (question: JsonObject) => Promise<o
     const field = (name: keyof Order): string => stringIn(question, 'visit', name)
     const id = `${field('address')} ${field('url')}`
     const start = (): Promise<Attempt> => visitAddress(new URL(field('url')), field('address'), field('checkKey'))
-    const visit = running.get(id) ?? start().finally(() => running.delete(id))
-    running.set(id, visit)
+    const visit = running.getOrInsertComputed(id, () => start().finally(() => running.delete(id)))
     return withTimeout<object>(clock, patienceMs, visit, { isPending: true })
   }
 }

@@ -38,8 +38,7 @@ export class RowIndexes {
 
   /** Makes a test whether an event of the past concerns a row with the value. */
   concerns({ index, value }: Narrowing): (event: RowEvent) => boolean {
-    const found = this.#foundInHistory.get(index) ?? new WeakMap<RowEvent, readonly string[]>()
-    this.#foundInHistory.set(index, found)
+    const found = this.#foundInHistory.getOrInsertComputed(index, () => new WeakMap<RowEvent, readonly string[]>())
     return (event) => {
       let values = found.get(event)
       if (values === undefined) found.set(event, (values = valuesAround(index, event)))

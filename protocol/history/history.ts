@@ -361,9 +361,7 @@ export class History {
   }
 
   #partner(peer: PeerId): Partner {
-    const partner = this.#partners.get(peer) ?? new Partner()
-    this.#partners.set(peer, partner)
-    return partner
+    return this.#partners.getOrInsertComputed(peer, () => new Partner())
   }
 
   #ask(peer: PeerId, partner: Partner): void {

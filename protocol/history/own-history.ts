@@ -94,8 +94,6 @@ export class OwnHistory {
   }
 
   #digest(entry: Entry): number {
-    const digest = this.#digests.get(entry) ?? digestOf(encodeEntry(entry))
-    this.#digests.set(entry, digest)
-    return digest
+    return this.#digests.getOrInsertComputed(entry, () => digestOf(encodeEntry(entry)))
   }
 }

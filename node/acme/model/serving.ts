@@ -13,9 +13,10 @@ type Pair = Pick<DefaultCertificate, 'certificate' | 'key'>
 const pairs = new WeakMap<Secret, Pair>()
 
 function pairIn(secret: Secret): Pair {
-  const pair = pairs.get(secret) ?? { certificate: textIn(secret, 'tls.crt'), key: textIn(secret, 'tls.key') }
-  pairs.set(secret, pair)
-  return pair
+  return pairs.getOrInsertComputed(secret, () => ({
+    certificate: textIn(secret, 'tls.crt'),
+    key: textIn(secret, 'tls.key'),
+  }))
 }
 
 /**

@@ -289,9 +289,7 @@ const deviceClaimsOf = (pod: JsonOf<Pod>): readonly string[] => [
 const known = new WeakMap<JsonObject, PodReferences>()
 
 function referencesOf(pod: JsonOf<Pod>): PodReferences {
-  const found = known.get(pod) ?? podReferences(pod)
-  known.set(pod, found)
-  return found
+  return known.getOrInsertComputed(pod, () => podReferences(pod))
 }
 
 /** Whether this holds for a Pod of the node. One that the node made up itself gives it no rights. */

@@ -75,8 +75,7 @@ export class Room {
     const pool = this.#pool('nodes', limit)
     const holder = holderOf(user)
     if (pool.take(holder)) return this.#releaseOf(pool, holder, 1)
-    const line = this.#lines.get(pool) ?? new WaitingLine(pool, this.#clock)
-    this.#lines.set(pool, line)
+    const line = this.#lines.getOrInsertComputed(pool, () => new WaitingLine(pool, this.#clock))
     return line.wait(holder).then((hasRoom) => {
       if (hasRoom) return this.#releaseOf(pool, holder, 1)
       this.#refused.add({ limit })
@@ -98,8 +97,7 @@ export class Room {
 
   /** Each pool counts for itself: a flood of other users does not make nodes or administrators wait longer. */
   #refusal(pool: Shares): Error {
-    const retries = this.#retries.get(pool) ?? new RetryAfter(this.#clock)
-    this.#retries.set(pool, retries)
+    const retries = this.#retries.getOrInsertComputed(pool, () => new RetryAfter(this.#clock))
     return retries.refusal(this.#lines.get(pool)?.length)
   }
 

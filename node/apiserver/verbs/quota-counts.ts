@@ -43,8 +43,7 @@ export function quotaCounts(
 
 /** Those to which history still reaches back. */
 function talliesOf(store: StateReader): Map<string, Tally> {
-  const tallies = talliesByStore.get(store) ?? new Map<string, Tally>()
-  talliesByStore.set(store, tallies)
+  const tallies = talliesByStore.getOrInsertComputed(store, () => new Map<string, Tally>())
   for (const [prefix, { revision }] of tallies) if (revision < store.oldestRevision()) tallies.delete(prefix)
   return tallies
 }

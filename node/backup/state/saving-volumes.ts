@@ -196,8 +196,7 @@ class Asking {
       return standing.kind === 'under way'
     }
     const nowMs = this.#parts.clock.bootMs()
-    const sinceMs = this.#heldUpMs.get(name) ?? nowMs
-    this.#heldUpMs.set(name, sinceMs)
+    const sinceMs = this.#heldUpMs.getOrInsert(name, nowMs)
     return nowMs - sinceMs < this.#order.patienceMs
   }
 }

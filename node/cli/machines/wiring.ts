@@ -77,9 +77,7 @@ export class Wiring {
   }
 
   #ownLine(number: number): Line {
-    const line = this.#lines.get(number) ?? new Line(this.#config, portOf(number), bridge)
-    this.#lines.set(number, line)
-    return line
+    return this.#lines.getOrInsertComputed(number, () => new Line(this.#config, portOf(number), bridge))
   }
 
   /** Homes have IPv4 only. */

@@ -126,8 +126,7 @@ function printer(flags: LogsFlags, pods: readonly Pod[]): Reading['print'] {
   let drained: Promise<unknown> | undefined
   return async ({ pod, service = pod, node, guest, time, text }) => {
     const name = guest === true ? `${service} (guest ${node})` : service
-    const prefix = prefixes.get(name) ?? prefixOf(name)
-    prefixes.set(name, prefix)
+    const prefix = prefixes.getOrInsertComputed(name, () => prefixOf(name))
     if (process.stdout.write(`${prefix}${flags.timestamps === true ? `${time} ` : ''}${text}\n`)) return
     drained ??= once(process.stdout, 'drain').finally(() => (drained = undefined))
     await drained
@@ -219,8 +218,7 @@ async function follow(reading: Reading, initial: readonly Pod[]): Promise<never>
     for (let pods = initial; ; pods = await reading.findPods()) {
       for (const pod of pods) {
         const key = originKey(originOf(pod))
-        const cursor = cursors.get(key) ?? { initialRun: undefined }
-        cursors.set(key, cursor)
+        const cursor = cursors.getOrInsertComputed(key, () => ({ initialRun: undefined }))
         cursor.time ??= reading.printedUntil.get(key)
         if (cursor.isOpen !== true && cursor.finishedRun !== runOf(pod)) void followPod(reading, pod, cursor, end)
       }

@@ -106,8 +106,7 @@ async function follow(
   for (;;) {
     await Promise.race([delay(connection.clock, followEveryMs), broken.promise])
     for (const name of await askPeers(patient)) {
-      const log = followed.get(name) ?? logOf(name)
-      followed.set(name, log)
+      const log = followed.getOrInsertComputed(name, () => logOf(name))
       if (!busy.has(log)) catchUp(log).catch(broken.reject)
     }
   }

@@ -119,8 +119,7 @@ export class Holders {
   #addressOf(node: string): ReturnType<Remote['address']> {
     const found = this.#isDead(node) ? undefined : this.#deps.address(node)
     if (found === undefined) throw goneError(node)
-    const requests = this.#asked.get(node) ?? new AbortController()
-    this.#asked.set(node, requests)
+    const requests = this.#asked.getOrInsertComputed(node, () => new AbortController())
     return { options: found, gone: requests.signal }
   }
 }

@@ -122,8 +122,7 @@ export class Replacer implements VolumeRecovery {
 
   #goneForMs(peer: string): number {
     const nowMs = this.#deps.clock.bootMs()
-    const sinceMs = this.#goneSinceMs.get(peer) ?? nowMs
-    this.#goneSinceMs.set(peer, sinceMs)
+    const sinceMs = this.#goneSinceMs.getOrInsert(peer, nowMs)
     return nowMs - sinceMs
   }
 

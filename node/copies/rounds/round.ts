@@ -194,8 +194,7 @@ export class Round {
   async #open(delivery: Delivery, repository: string): Promise<Destination> {
     const { learnt, signal } = this.#order
     const location = locationText({ holder: delivery.holder, repository })
-    const known = learnt.get(location) ?? {}
-    learnt.set(location, known)
+    const known = learnt.getOrInsertComputed(location, () => ({}))
     const isBackground = !isForMove(delivery)
     const open = await this.#deps.repositories.open(
       this.#name,

@@ -39,16 +39,14 @@ export class Logins {
 
   /** The login on this machine. */
   local(registry: string): Promise<Login | undefined> {
-    const login = this.#local.get(registry) ?? this.#orWarn(readLocalLogin(registry, this.#deps.environment))
-    this.#local.set(registry, login)
-    return login
+    return this.#local.getOrInsertComputed(registry, () =>
+      this.#orWarn(readLocalLogin(registry, this.#deps.environment)),
+    )
   }
 
   /** Offers to store the login of this machine. Answers whether the cluster has it now. */
   offer(registry: string): Promise<boolean> {
-    const offer = this.#offers.get(registry) ?? this.#questions.run(() => this.#offer(registry))
-    this.#offers.set(registry, offer)
-    return offer
+    return this.#offers.getOrInsertComputed(registry, () => this.#questions.run(() => this.#offer(registry)))
   }
 
   async #offer(registry: string): Promise<boolean> {

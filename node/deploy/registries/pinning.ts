@@ -179,9 +179,7 @@ class Pinning {
 
   #lookUp(query: ImageQuery): Promise<Resolution> {
     const key = JSON.stringify(query)
-    const lookup = this.#lookups.get(key) ?? this.#slots.run(() => this.#deps.resolve(query))
-    this.#lookups.set(key, lookup)
-    return lookup
+    return this.#lookups.getOrInsertComputed(key, () => this.#slots.run(() => this.#deps.resolve(query)))
   }
 }
 

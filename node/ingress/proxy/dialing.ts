@@ -27,8 +27,7 @@ const established = new WeakSet<Socket>()
 /** Connections may be shared by those for whom this is the same. */
 export function dialingId({ tls, connectMs }: Dialing): string {
   if (tls === undefined) return connectMs === undefined ? '' : ` ${connectMs}`
-  const id = ids.get(tls) ?? hash('sha256', JSON.stringify(tls))
-  ids.set(tls, id)
+  const id = ids.getOrInsertComputed(tls, () => hash('sha256', JSON.stringify(tls)))
   return ` ${connectMs} ${id}`
 }
 

@@ -135,23 +135,14 @@ function byPrecedence(a: Candidate, b: Candidate): number {
   return deciding === undefined ? 0 : deciding(b) - deciding(a)
 }
 
-function within<K, V>(map: Map<K, V>, key: K, make: () => V): V {
-  const value = map.get(key) ?? make()
-  map.set(key, value)
-  return value
-}
-
 /** Sorts the rules into the order in which they are tried. */
 export function indexRules({ listeners, unserved = [], routes }: GatewayTable): RuleIndex {
   const index = new Map<number, Map<string, Map<string, Listening>>>()
   // A listener without routes keeps its hosts from the less specific ones of its Gateway, too.
   const all = [...listeners, ...unserved].map((listener) => {
-    const siblings = within(
-      within(index, listener.port, () => new Map()),
-      listener.gateway,
-      () => new Map(),
-    )
-    return within<string, Listening>(siblings, listener.host, () => ({ listener, byHost: new Map() }))
+    const gateways = index.getOrInsertComputed(listener.port, () => new Map())
+    const siblings = gateways.getOrInsertComputed(listener.gateway, () => new Map())
+    return siblings.getOrInsertComputed(listener.host, () => ({ listener, byHost: new Map() }))
   })
   for (const [age, { at, rules, namespace, options }] of routes.entries()) {
     const made = rules.flatMap(compiled).map((one) => ({ ...one, namespace, options }))
@@ -160,7 +151,7 @@ export function indexRules({ listeners, unserved = [], routes }: GatewayTable): 
       const { listener, byHost } = siblings?.get(name) ?? {}
       if (siblings === undefined || listener === undefined || byHost === undefined) continue
       for (const host of hosts)
-        within(byHost, host, () => []).push(...made.map((one) => ({ ...one, host, age, listener, siblings })))
+        byHost.getOrInsert(host, []).push(...made.map((one) => ({ ...one, host, age, listener, siblings })))
     }
   }
   // Stable: what came first stays first among equals.

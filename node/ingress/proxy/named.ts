@@ -27,7 +27,5 @@ const pairs = new WeakMap<Secret, Pair>()
 export function pairOf(secret: Secret | undefined): Pair {
   if (secret === undefined) return { certificate: '', key: '' }
   const decoded = (name: string): string => Buffer.from(secret.data?.[name] ?? '', 'base64').toString()
-  const pair = pairs.get(secret) ?? { certificate: decoded('tls.crt'), key: decoded('tls.key') }
-  pairs.set(secret, pair)
-  return pair
+  return pairs.getOrInsertComputed(secret, () => ({ certificate: decoded('tls.crt'), key: decoded('tls.key') }))
 }

@@ -103,9 +103,7 @@ export class UploadedImages {
 
   /** Takes the image from the first peer that gives it, unless it is here. Throws peerImageRefused. */
   take(name: string, from?: string): Promise<void> {
-    const taking = this.#taking.get(name) ?? this.#take(name, from).finally(() => this.#taking.delete(name))
-    this.#taking.set(name, taking)
-    return taking
+    return this.#taking.getOrInsertComputed(name, () => this.#take(name, from).finally(() => this.#taking.delete(name)))
   }
 
   /** Imports an image. Throws imageLoadFailed, kubeletRefused if the disk has no room, and what the supply throws. */

@@ -78,8 +78,7 @@ export class LogKeeper {
 
   /** The record of a log folder, written if missing. Undefined if its logs are not kept. Never rejects. */
   record(folder: string): Promise<PodRecord | undefined> {
-    const record = this.#records.get(folder) ?? this.#findRecord(folder)
-    this.#records.set(folder, record)
+    const record = this.#records.getOrInsertComputed(folder, () => this.#findRecord(folder))
     return withTimeout(this.#deps.clock, recordWaitMs, record, undefined)
   }
 

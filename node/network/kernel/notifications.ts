@@ -152,8 +152,7 @@ const readers = new Map<Subject, Reader>()
 
 /** Calls `check` whenever the subject may have changed. Returns a function that unsubscribes. */
 export function subscribe(deps: NotificationDeps, subject: Subject, check: () => void): () => void {
-  const reader = readers.get(subject) ?? new Reader(deps, subject)
-  readers.set(subject, reader)
+  const reader = readers.getOrInsertComputed(subject, () => new Reader(deps, subject))
   reader.listeners.add(check)
   return () => {
     if (!reader.listeners.delete(check) || reader.listeners.size > 0) return

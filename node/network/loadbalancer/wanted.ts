@@ -44,11 +44,7 @@ function placesOf(all: readonly Node[]): Places {
     nodeByAddress: nodesByAddress(all),
     guests: guestsIn(all),
     shuttingDown: new Set(all.filter(isShutDown).map(({ metadata }) => metadata.name ?? '')),
-    strangersTo: (address) => {
-      const names = strangers.get(address) ?? strangersTo(address, all)
-      strangers.set(address, names)
-      return names
-    },
+    strangersTo: (address) => strangers.getOrInsertComputed(address, () => strangersTo(address, all)),
   }
 }
 

@@ -18,9 +18,7 @@ function policyOf(namespace: Namespace): NetworkPolicy {
   const { name, uid } = namespace.metadata
   // No stored policy can have this name, by which the model knows it.
   const metadata = { namespace: name, name: isolatedLabel, uid }
-  const policy = known.get(namespace) ?? { metadata, spec: amongThemselves }
-  known.set(namespace, policy)
-  return policy
+  return known.getOrInsertComputed(namespace, () => ({ metadata, spec: amongThemselves }))
 }
 
 /** The policies to enforce. */

@@ -80,8 +80,9 @@ export function storable(
 
   /** What was stored before may stay: no write is refused for it, and no template changes. */
   const wasStored = (change: FieldChange, value: Json, verdict: Verdict): boolean => {
-    const values = storedValues.get(change) ?? (old === undefined ? [] : valuesIn(definition, old, change))
-    storedValues.set(change, values)
+    const values = storedValues.getOrInsertComputed(change, () =>
+      old === undefined ? [] : valuesIn(definition, old, change),
+    )
     return verdict.action === 'refuse' ? values.some((stored) => isEqual(stored, value)) : values.length > 0
   }
 

@@ -32,16 +32,12 @@ const decoded = new WeakMap<StoredValue, TableRow>()
 const places = new WeakMap<TableRow, number>()
 
 function rowOf(stored: StoredValue): TableRow {
-  const row = decoded.get(stored) ?? [stored.key, textOf(stored)]
-  decoded.set(stored, row)
-  return row
+  return decoded.getOrInsertComputed(stored, () => [stored.key, textOf(stored)])
 }
 
 /** The number of the part that has this row. */
 function placeOf(row: TableRow): number {
-  const place = places.get(row) ?? (hashOf(row[0])[0] ?? 0) % partsCount
-  places.set(row, place)
-  return place
+  return places.getOrInsertComputed(row, () => (hashOf(row[0])[0] ?? 0) % partsCount)
 }
 
 /** All rows that guests may know, in the order in which parts have them. */

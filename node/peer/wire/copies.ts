@@ -73,8 +73,7 @@ export class Copies<Link extends CopiesConnection> {
   }
 
   #judge(peer: PeerId, connection: Link): true | Promise<boolean> {
-    const runs = this.#peers.get(peer) ?? { admitted: new Set() }
-    this.#peers.set(peer, runs)
+    const runs = this.#peers.getOrInsertComputed(peer, () => ({ admitted: new Set() }))
     if ([...runs.admitted].some(({ status }) => status === 'open')) return this.#compare(peer, runs, connection)
     const { copy, goneMs = -Infinity } = runs
     if (copy?.address === this.#deps.addressOf(connection) && this.#deps.clock.bootMs() - goneMs < copyTakesOverMs) {

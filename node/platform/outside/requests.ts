@@ -69,9 +69,7 @@ export async function routeTo(url: URL, ca = ''): Promise<Route> {
   const trusted = ca || machineAuthorities()
   const key = JSON.stringify([url.origin, proxy?.href, hash('sha256', trusted)])
   if (routes.size >= routesMost) routes.clear()
-  const route = routes.get(key) ?? routeThrough(proxy, url, trusted)
-  routes.set(key, route)
-  return route
+  return routes.getOrInsertComputed(key, () => routeThrough(proxy, url, trusted))
 }
 
 /** What is sent. */

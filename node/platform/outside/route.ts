@@ -46,9 +46,7 @@ async function lookUp(host: string): Promise<readonly string[]> {
 
 function addressesOf(host: string): Promise<readonly string[]> {
   if (isIP(host) !== 0) return Promise.resolve([host])
-  const addresses = lookups.get(host) ?? lookUp(host)
-  lookups.set(host, addresses)
-  return addresses
+  return lookups.getOrInsertComputed(host, () => lookUp(host))
 }
 
 const proxySettings = (): Variables => (speaksOfProxy(process.env) ? process.env : keptProxyVariables('/'))

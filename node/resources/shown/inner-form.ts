@@ -41,9 +41,7 @@ function fieldsOf(type: string): readonly InnerField[] {
       innerTable.split('\n').find((line) => line.startsWith(`${type} `)),
       `the inner type ${type}`,
     )
-  const fields = parsed.get(type) ?? lineOf().split(' ').slice(1).map(parseField)
-  parsed.set(type, fields)
-  return fields
+  return parsed.getOrInsertComputed(type, () => lineOf().split(' ').slice(1).map(parseField))
 }
 
 /** The inner type has these in the security context. */

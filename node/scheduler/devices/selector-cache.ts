@@ -22,8 +22,7 @@ export class SelectorCache {
   match(expression: string, { driver, spec }: PoolDevice, spent: (cost: number) => void): Match {
     const { selector, verdicts } = this.#entry(expression)
     if ('problem' in selector) return { problem: `CEL compile error: ${selector.problem}` }
-    const verdict = verdicts.get(spec) ?? runSelector(selector, selectorInput(driver, spec), spent)
-    verdicts.set(spec, verdict)
+    const verdict = verdicts.getOrInsertComputed(spec, () => runSelector(selector, selectorInput(driver, spec), spent))
     return typeof verdict === 'boolean' ? verdict : { problem: `CEL runtime error: ${verdict.problem}` }
   }
 

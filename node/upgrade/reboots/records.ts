@@ -108,9 +108,7 @@ const decoded = new WeakMap<Uint8Array, Reboots>()
 export function readReboots(store: Pick<StateReader, 'get'>): Reboots {
   const bytes = store.get(rebootsKey)?.value
   if (bytes === undefined) return rebootsRecord(undefined)
-  const record = decoded.get(bytes) ?? rebootsRecord(parseObject(bytes))
-  decoded.set(bytes, record)
-  return record
+  return decoded.getOrInsertComputed(bytes, () => rebootsRecord(parseObject(bytes)))
 }
 
 /** All turns of the record. */

@@ -70,8 +70,7 @@ export function planNames(
         (name) => mentioned.has(name) && !owners.has(serviceNameOf(name)),
       )
       const aliases = [...service.aliases, ...generated].filter((alias) => {
-        const owner = owners.get(serviceNameOf(alias)) ?? service.name
-        owners.set(serviceNameOf(alias), owner)
+        const owner = owners.getOrInsert(serviceNameOf(alias), service.name)
         const isSamePod = project.services.some((other) => other.name === owner && hostOf(other) === hostOf(service))
         if (!isSamePod) findings.warn(service.at(), `its name ${alias} leads to ${owner} alone`)
         return owner === service.name

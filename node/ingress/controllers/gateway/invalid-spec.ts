@@ -27,8 +27,7 @@ function mistakesIn(kind: string, spec: object): readonly string[] {
 
 /** The condition that lists the mistakes; none if the object is valid. */
 export function invalidSpec(kind: string, { spec }: { readonly spec: object }): readonly Claim[] {
-  const mistakes = known.get(spec) ?? mistakesIn(kind, spec).slice(0, maxMistakes)
-  known.set(spec, mistakes)
+  const mistakes = known.getOrInsertComputed(spec, () => mistakesIn(kind, spec).slice(0, maxMistakes))
   const message = `It is not valid in Gateway API's standard channel. Correct ${mistakes.join('; ')}`
   return mistakes.length === 0 ? [] : warning(invalidSpecCondition, { reason: 'UnsupportedValue', message })
 }

@@ -92,8 +92,7 @@ export function servicesByGateway(routes: readonly RouteView[]): ReadonlyMap<Gat
       at: { gateway, listener },
     } of view.parents.flatMap(({ attachments }) => attachments)) {
       if (listener.protocol !== 'HTTP' && !terminatesTls(listener)) continue
-      const known = all.get(gateway) ?? new Set()
-      all.set(gateway, known)
+      const known = all.getOrInsertComputed(gateway, () => new Set())
       for (const service of services) known.add(service)
     }
   }

@@ -139,9 +139,10 @@ export class AuthServers {
   #tlsOf(server: AuthServer): BackendTls | undefined {
     if (!server.isEncrypted) return undefined
     const name = server.host.replace(/^\[|\]$/g, '')
-    const tls = this.#tls.get(server) ?? { serverName: name, trust: { names: [{ kind: 'dns', value: name }] } }
-    this.#tls.set(server, tls)
-    return tls
+    return this.#tls.getOrInsertComputed(server, () => ({
+      serverName: name,
+      trust: { names: [{ kind: 'dns', value: name }] },
+    }))
   }
 
   async #resolve({ host, port }: AuthServer): Promise<readonly Backend[]> {

@@ -83,9 +83,13 @@ export class TrafficHistory {
 
   #recordOf({ namespace, host }: SiteName): SiteRecord {
     const key = siteKey({ namespace, host })
-    const record = this.#sites.get(key) ?? { namespace, host, total: noCounts(), minutes: new Map(), lastSeenMs: 0 }
-    this.#sites.set(key, record)
-    return record
+    return this.#sites.getOrInsertComputed(key, () => ({
+      namespace,
+      host,
+      total: noCounts(),
+      minutes: new Map(),
+      lastSeenMs: 0,
+    }))
   }
 
   #forgetOld(currentMinute: number): void {

@@ -190,8 +190,7 @@ export class Claims {
   }
 
   async #inTurn(claimUid: string, act: () => Promise<void>): Promise<void> {
-    const turn = this.#turns.get(claimUid) ?? { slots: new Slots(1), users: 0 }
-    this.#turns.set(claimUid, turn)
+    const turn = this.#turns.getOrInsertComputed(claimUid, () => ({ slots: new Slots(1), users: 0 }))
     turn.users++
     try {
       await turn.slots.run(act)

@@ -82,9 +82,7 @@ class CsiPodVolumes {
 
   #endOf({ pod }: PodVolume): AbortController {
     const { uid } = identityOf(pod)
-    const end = this.#ends.get(uid) ?? new AbortController()
-    this.#ends.set(uid, end)
-    return end
+    return this.#ends.getOrInsertComputed(uid, () => new AbortController())
   }
 
   /**
@@ -96,10 +94,8 @@ class CsiPodVolumes {
     begin: (report: (doing: () => Promise<string>) => void) => Promise<void>,
   ): Promise<void> {
     const { uid } = identityOf(pod)
-    const ofPod = this.#attempts.get(uid) ?? new Map<string, Attempt>()
-    this.#attempts.set(uid, ofPod)
-    const attempt = ofPod.get(volume.name) ?? this.#begin(uid, begin)
-    ofPod.set(volume.name, attempt)
+    const ofPod = this.#attempts.getOrInsertComputed(uid, () => new Map<string, Attempt>())
+    const attempt = ofPod.getOrInsertComputed(volume.name, () => this.#begin(uid, begin))
     attempt.isLeft = false
     const isLate = await Promise.race([
       attempt.work.then(
@@ -135,8 +131,7 @@ class CsiPodVolumes {
    */
   #lookAfter(wanted: PodVolume, source: CsiSource, context: VolumeContext, signal: AbortSignal): void {
     const { uid } = identityOf(wanted.pod)
-    const ofPod = this.#attempts.get(uid) ?? new Map<string, Attempt>()
-    this.#attempts.set(uid, ofPod)
+    const ofPod = this.#attempts.getOrInsertComputed(uid, () => new Map<string, Attempt>())
     const key = `${wanted.volume.name} in use`
     if (ofPod.has(key)) return
     const work = this.#refresh(wanted, source, context, signal)
