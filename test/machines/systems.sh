@@ -20,7 +20,7 @@ for_shoal=(containerd runc containernetworking-plugins nftables conntrack socat 
 case $system in
   prepared)
     packages=("${for_shoal[@]}" apparmor ufw iputils-ping nfs-common nfs-kernel-server open-iscsi tgt e2fsprogs)
-    offered=(busybox-static)
+    offered=(busybox-static libatomic1)
     ;;
   rented)
     packages=(apparmor ufw docker.io docker-cli)
@@ -72,7 +72,7 @@ bootstrap() {
   mirror=$(debian_mirror)
   # shellcheck disable=SC2016 # The shell of the hook expands them.
   local download='mkdir -p "$1/srv/packages/partial" && APT_CONFIG=$MMDEBSTRAP_APT_CONFIG \
-    apt-get -qq -o "Dir::Cache::Archives=$1/srv/packages" --download-only install'
+    apt-get -qq -o "Dir::Cache::Archives=$1/srv/packages" --download-only --reinstall install'
   # INITRD: the kernel boots without one.
   INITRD=No mmdebstrap --quiet --variant="$variant" --architectures="$architecture" "${packages[@]/#/--include=}" \
     "--$stage-hook=$download ${offered[*]}" "$@" "$release" root "$mirror"

@@ -177,6 +177,8 @@ function upgradesFrom(commit: string, release: () => string): void {
     await provideFiles(lab.shared, commit, release())
     first = await lab.boot()
     const others = [await lab.boot(), await lab.boot()]
+    // The Node of earlier releases did not need it, so the upgrade has to install it.
+    await onAll('dpkg --purge libatomic1')
     await onAll('shoal/shoal install; until shoal state; do sleep 2; done')
     await first.sh('shoal init; shoal kubeconfig --merge')
     const token = /shoal1\.\S+/.exec(await first.sh('shoal token create --uses 2'))?.[0]

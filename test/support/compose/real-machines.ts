@@ -18,6 +18,7 @@ const begin = 'for path in /proc/sys $(awk \'$2 ~ "^/sys/fs/cgroup" { print $2 }
 
 const recipe = (): string => `FROM ${baseImage()}
 RUN apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends systemd systemd-sysv procps && rm -rf /var/lib/apt/lists/* /usr/local/bin/node /usr/local/lib/node_modules /usr/local/bin/npm
+RUN dpkg --purge libatomic1
 RUN systemctl mask ${masked.join(' ')}
 STOPSIGNAL SIGRTMIN+3
 ENV container=docker
