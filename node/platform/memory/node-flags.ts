@@ -15,5 +15,6 @@ export const edgeFlags: readonly string[] = [
   ...commonFlags,
   '--max-semi-space-size=8',
   '--initial-old-space-size=64',
+  '--external-memory-accounted-in-global-limit',
   '--no-warnings',
 ]
