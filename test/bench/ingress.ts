@@ -27,7 +27,7 @@ const crowdMemoryRatio = 2
 const allStages = ['rates', 'memory', 'crowds', 'far', 'cpu', ...Object.keys(visitRows)]
 
 const sizes = {
-  full: { rounds: 5, settleMs: 60_000, restMs: 120_000, holdMs: 20_000, sockets: 10_000, readers: 1_000 },
+  full: { rounds: 11, settleMs: 60_000, restMs: 120_000, holdMs: 20_000, sockets: 10_000, readers: 1_000 },
   quick: { rounds: 1, settleMs: 20_000, restMs: 45_000, holdMs: 2_000, sockets: 1_000, readers: 200 },
 } as const
 

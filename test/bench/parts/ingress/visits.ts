@@ -117,14 +117,16 @@ function cpuTime(contest: Contest, measured: Omit<Measured, 'unit'>, load: Load,
 const small = { requests: 4_000, 'HTTP/1.1': ['--h1', '-c16'], 'HTTP/2': ['-c4', '-m4'] }
 const large = { requests: 20, 'HTTP/1.1': ['--h1', '-c2'], 'HTTP/2': ['-c2'] }
 
+/** V8 compiles a path during its first 30,000 requests, which happens once in the life of a process. */
+const warmUpRounds = 10
+
 function byBothProtocols(what: string, path: string, clients: typeof small, limits: Limits, bodyBytes = 0): Row {
   return async (contest) => {
     const figures: Figure[] = []
     for (const protocol of ['HTTP/1.1', 'HTTP/2'] as const) {
       const load = { path, flags: [...clients[protocol], ...bodyFlags(contest, bodyBytes)] }
       const measured = { name: `CPU time of ${what}, ${protocol}`, ...limits }
-      // V8 needs more than one round to compile a path.
-      await contest.programs.h2load(contest.proxies.Shoal.port, load, 3 * clients.requests)
+      await contest.programs.h2load(contest.proxies.Shoal.port, load, warmUpRounds * clients.requests)
       figures.push(...(await cpuTime(contest, measured, load, clients.requests)))
     }
     return figures
