@@ -134,17 +134,18 @@ async function rowsOf(
     const isTransient = transientKeys(store)
     const rows: StoredValue[] = []
     try {
+      let after: string | undefined
       for (let remaining = 1; remaining > 0;) {
-        const after = rows.at(-1)?.key
         const part = store.rangeAt(revision, objectPrefix, {
           limit: backupPortion,
           ...(after === undefined ? {} : { after }),
         })
-        rows.push(...part.items)
+        rows.push(...part.items.filter(({ key }) => !isTransient(key)))
+        after = part.items.at(-1)?.key
         remaining = part.remaining
         await pace.rest()
       }
-      return { revision, rows: rows.filter(({ key }) => !isTransient(key)) }
+      return { revision, rows }
     } catch (error) {
       if (!expired.is(error) || attempt === backupAttempts) throw error
     }

@@ -33,7 +33,10 @@ export function transientKeys(store: StateReader): (key: string) => boolean {
     .filter((volume) => isStaged(volume) || clones.has(volume.spec?.claimRef?.namespace ?? ''))
     .map(({ metadata }) => `${volumesPrefix}${metadata.name}`)
   const keys = new Set([...namespaces, ...volumes])
+  const holdSuffix = `/${holdName}`
   return (key) => {
+    // A backup asks about every key, and few clusters have a clone.
+    if (clones.size === 0 && !key.endsWith(holdSuffix)) return keys.has(key)
     const [namespace = '', name] = key.split('/').slice(4)
     return name === undefined ? keys.has(key) : clones.has(namespace) || key === holdKey(namespace)
   }

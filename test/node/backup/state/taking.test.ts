@@ -1,11 +1,15 @@
 // A backup of a peer's own copy: one revision whatever is written meanwhile, with Secrets as the file's reader can use
 // them.
-import { deepEqual, equal, rejects } from 'node:assert/strict'
+import { deepEqual, equal, ok, rejects } from 'node:assert/strict'
 import { Readable } from 'node:stream'
 import { buffer } from 'node:stream/consumers'
 import { badPassphrase } from '../../../../node/backup/errors.ts'
 import { readBackup } from '../../../../node/backup/file/reader.ts'
 import type { Backup } from '../../../../node/backup/file/types.ts'
+import { cloneOfAnnotation } from '../../../../node/backup/model/clones.ts'
+import { backupPace, backupPortion } from '../../../../node/backup/state/limits.ts'
+import { holdKey } from '../../../../node/backup/state/transient.ts'
+import { isolatedLabel } from '../../../../node/objects/services/isolated.ts'
 import { systemClock } from '../../../../node/platform/clock.ts'
 import { type Sealed, takeBackup, type TakingParts } from '../../../../node/backup/state/taking.ts'
 import { keysElsewhere } from '../../../../node/backup/errors.ts'
@@ -91,6 +95,57 @@ describe('backup / state / taking', () => {
     deepEqual([head.cluster, head.revision, head.objects, entries.length], ['c-1', 2_500, 2_500, 2_500])
     deepEqual(new Set(entries.map(({ object }) => object?.['text'])), new Set(['before']))
     equal((await take(parts)).entries.length, 2_600)
+  })
+
+  const fill = async (single: SingleAgreed, namespace: string, count: number) => {
+    for (let at = 0; at < count; at++) await single.commit(put(`/registry/core/configmaps/${namespace}/o-${at}`, ''))
+  }
+  const keysIn = async (parts: TakingParts) => (await take(parts)).entries.map(({ key }) => key)
+
+  it('leaves out a clone that fills several pages, and has what follows it', async () => {
+    const { single, parts } = make()
+    const metadata = { labels: { [isolatedLabel]: '' }, annotations: { [cloneOfAnnotation]: 'shop' } }
+    await single.commit({ conditions: [], writes: [putJson('/registry/core/namespaces/copy', { metadata })] })
+    await fill(single, 'copy', 3 * backupPortion)
+    await fill(single, 'shop', 1)
+    deepEqual(await keysIn(parts), ['/registry/core/configmaps/shop/o-0'])
+  })
+
+  it('leaves out the quota that keeps a project stopped, and no other object of its name', async () => {
+    const { single, parts } = make()
+    const namesake = holdKey('shop').replace('resourcequotas', 'configmaps')
+    for (const key of [holdKey('shop'), namesake]) await single.commit(put(key, ''))
+    deepEqual(await keysIn(parts), [namesake])
+  })
+
+  it('never goes through all objects without a rest', async () => {
+    const { single, parts } = make()
+    await fill(single, 'shop', 8 * backupPortion)
+    const seen = new Set<string>()
+    let mostSeen = 0
+    const rangeAt = single.store.rangeAt.bind(single.store)
+    single.store.rangeAt = (...args) => {
+      const page = rangeAt(...args)
+      const items = page.items.map((row) => ({
+        ...row,
+        get key() {
+          mostSeen = Math.max(mostSeen, seen.add(row.key).size)
+          return row.key
+        },
+      }))
+      return { ...page, items }
+    }
+    // Each reading of this clock ends a slice.
+    let nowMs = 0
+    const after = (ms: number, run: () => void) => {
+      seen.clear()
+      nowMs += ms
+      return systemClock().after(0, run)
+    }
+    const clock = { wallMs: () => 0, bootMs: () => (nowMs += backupPace.workMs), after }
+    const { head } = await takeBackup({ ...parts, clock })
+    equal(head.objects, 8 * backupPortion)
+    ok(mostSeen <= backupPortion, `${mostSeen} objects between two rests`)
   })
 
   it('Secrets are plain in a sealed file alone', async () => {
