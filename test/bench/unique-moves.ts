@@ -1,7 +1,9 @@
 // The row of the table of times about Pods that must be unique: one of a StatefulSet runs on a machine that is killed or cut off;
 // how long until it is Ready on another. Its old peer may live on, so nobody replaces it before its lease is over.
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { Client } from '../../node/client/client.ts'
 import { pods, statefulSets } from '../../node/client/resource-types.ts'
+import { dialTimeoutMs } from '../../node/peer/limits.ts'
 import { type BenchCluster, isServing, secondsUntil } from './cluster.ts'
 import { type Figure, timerSpread } from './figures.ts'
 
@@ -43,6 +45,9 @@ export async function uniqueMoves(cluster: BenchCluster, clients: ReadonlyMap<st
         return victim !== undefined && await cluster.allReady(clientOf(victim))
       }, 500)
       if (victim === undefined || Number.isNaN(whole)) throw new Error(`the Pod was not Ready within ${timeoutSeconds} s, or not all Nodes`)
+      // The last victim is Ready as soon as it reaches the leader, while its dial of the third machine may still hang.
+      // Without this wait the next fault could leave two machines that are not connected, which is a double fault.
+      await sleep(dialTimeoutMs)
       const [peer, observer] = [victim, clientOf(cluster.others(victim)[0])]
       const startMs = performance.now()
       await act(peer)
