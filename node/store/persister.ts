@@ -3,7 +3,7 @@
 // until it succeeds. A whole new state goes the same way. It never reads.
 import { assert } from '../../protocol/base/assert.ts'
 import { messageOf } from '../base/errors.ts'
-import { stateUnwritable } from './errors.ts'
+import { stateUnwritable, storeClosed } from './errors.ts'
 import { clearOthers, openDatabase, wholeState, writeChanges, writeGeneration } from './level-files.ts'
 import { persistBatchBytes, persistDelayMs, persistRetryMs, replayBatchBytes, replayDelayMs, replayedMs } from './limits.ts'
 import { durableIndexGauge, persistFailuresCounter } from './metrics.ts'
@@ -49,6 +49,8 @@ export class Persister {
   #timer: Timer | undefined
   #writing: Promise<void> | undefined
   #reopen = false
+  /** No write begins any more: a retry would open the files again, and lock out whoever needs them next. */
+  #isClosed = false
   /** What was added last is no news: it is applied again, or late. */
   #replaying = false
 
@@ -79,6 +81,7 @@ export class Persister {
   }
 
   #beginLater(): void {
+    if (this.#isClosed) return
     this.#timer ??= this.#deps.clock.after(this.#replaying ? replayDelayMs : persistDelayMs, () => this.#begin())
   }
 
@@ -93,6 +96,7 @@ export class Persister {
   async flush(): Promise<void> {
     const wanted = this.#header().mark.index
     while (this.#durable.index < wanted || this.#whole !== undefined) {
+      if (this.#isClosed) throw storeClosed.make({ what: 'store' })
       this.#begin()
       const failure = await this.#writing?.then(() => undefined, (error: unknown) => error)
       if (failure !== undefined) throw stateUnwritable.make({ directory: this.#directory, found: messageOf(failure) }, failure)
@@ -104,6 +108,8 @@ export class Persister {
     try {
       await this.flush()
     } finally {
+      this.#isClosed = true
+      await Promise.allSettled([this.#writing])
       this.#timer?.cancel()
       this.#timer = undefined
       await this.#database.close()
@@ -113,7 +119,7 @@ export class Persister {
   #begin(): void {
     this.#timer?.cancel()
     this.#timer = undefined
-    if (this.#writing !== undefined) return
+    if (this.#writing !== undefined || this.#isClosed) return
     const writing = this.#writeNext(this.#header())
     this.#writing = writing
     writing.then(

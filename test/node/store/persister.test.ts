@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { silentLogger } from '../../../node/base/logger.ts'
 import { noMetrics } from '../../../node/base/metrics.ts'
-import { stateUnwritable } from '../../../node/store/errors.ts'
+import { stateUnwritable, storeClosed } from '../../../node/store/errors.ts'
 import { loadState, openDatabase } from '../../../node/store/level-files.ts'
 import { persistDelayMs, persistRetryMs, replayDelayMs, replayedMs } from '../../../node/store/limits.ts'
 import { Persister } from '../../../node/store/persister.ts'
@@ -89,5 +89,42 @@ describe('store / persister', () => {
     await again.close()
     assert.deepEqual(loaded?.machine.header(), machine.header())
     assert.equal(loaded?.machine.keys.size, 352)
+  })
+
+  describe('close', () => {
+    async function open(before?: () => Promise<void>) {
+      const clock = new ManualClock()
+      const machine = new StateMachine()
+      const make = new EntryMaker()
+      const options = { directory, generation: 1, mark: machine.header().mark, header: () => machine.header(), before }
+      const deps = { clock, logger: silentLogger, metrics: noMetrics }
+      const persister = new Persister(deps, await openDatabase(directory), options)
+      const put = (key: string): void =>
+        persister.add({ applied: machine.apply(make.put(key, '1')), past: undefined, forgotten: [] })
+      return { clock, machine, persister, put }
+    }
+
+    it('writes nothing afterwards, and leaves the files to whoever opens them next', async () => {
+      const { clock, machine, persister, put } = await open()
+      await persister.close()
+      put('/registry/late')
+      await assert.rejects(persister.replace(machine), storeClosed.is)
+      await assert.rejects(persister.flush(), storeClosed.is)
+      assert.equal(clock.pending, 0, 'no write waits for its time')
+      const again = await openDatabase(directory)
+      assert.equal(await loadState(again, directory), undefined)
+      await again.close()
+    })
+
+    it('waits for a write that is under way', async () => {
+      const gate = Promise.withResolvers<void>()
+      const { clock, persister, put } = await open(() => gate.promise)
+      const closed = persister.close()
+      put('/registry/late')
+      const flushed = persister.flush()
+      setImmediate(gate.resolve)
+      await Promise.all([closed, flushed])
+      assert.deepEqual([persister.durable.index, clock.pending], [1, 0])
+    })
   })
 })
