@@ -150,6 +150,7 @@ describe('e2e / kubernetes / move from k3s', function () {
 
   it('starts no workload while a folder is missing', async () => {
     await type(stopK3s)
+    await rejects(onK3s('select 1'), /connection to server .* failed/)
     await run(`cp volumes.txt all; sed -i '$s/$/-missing/' volumes.txt`)
     await rejects(type(copy), /-missing: Cannot open/)
     equal(await run('mv all volumes.txt; kubectl get statefulsets --all-namespaces -o name'), '')

@@ -47,9 +47,13 @@ case "$*" in
   *) exec /usr/bin/systemctl "$@" ;;
 esac`
 
-/** The real script also uses SIGKILL. */
+/**
+ * The real script also uses SIGKILL. Killing `unshare` would leave PostgreSQL running, since a process that changes its
+ * user no longer gets a signal when its parent dies. `unshare` exits when the last process of the Pod has.
+ */
 const killAll = `#!/bin/sh
-while kill -KILL "$(cat /run/k3s-pod)" 2> /dev/null; do sleep 0.2; done`
+pod=$(cat /run/k3s-pod)
+while kill -0 "$pod" 2> /dev/null; do pkill -KILL -P "$pod"; sleep 0.2; done`
 
 function definition(group: string, version: string, kind: string): object {
   const plural = `${kind.toLowerCase()}s`
