@@ -92,7 +92,7 @@ describe('store / persister', () => {
   })
 
   describe('close', () => {
-    async function open(before?: () => Promise<void>) {
+    async function open(before = (): Promise<void> => Promise.resolve()) {
       const clock = new ManualClock()
       const machine = new StateMachine()
       const make = new EntryMaker()
