@@ -27,6 +27,12 @@ describe('the repair of a node after a power cut', function () {
   const machinePid = async () => required((await cluster.local.pids()).get(node)?.machinePid, 'the machine')
   const processes = async (word: string) =>
     descendants(await machinePid()).filter((pid) => commandLine(pid).includes(word))
+  /** httpd forks for each connection, such as a probe's, and those children are not servers. */
+  async function webServers(): Promise<readonly number[]> {
+    const found = await processes('httpd')
+    const forks = new Set(found.flatMap((pid) => childrenOf(pid)))
+    return found.filter((pid) => !forks.has(pid))
+  }
   const ctr = (...args: readonly string[]) => cluster.inside(node, 'ctr', '-n', 'k8s.io', ...args)
   const files = (pattern: string) => globSync(join(disks.path(node), pattern))
   const runtimeLog = () => readFileSync(join(cluster.local.machine(node).log, 'containerd.log'), 'utf8')
@@ -143,14 +149,14 @@ describe('the repair of a node after a power cut', function () {
   }
 
   it('never runs a container twice when the database is lost while it runs', async () => {
-    const [server] = await processes('httpd')
+    const [server] = await webServers()
     const addresses = files('shoal/ipam/shoal/10.*')
     const shims = await processes('-namespace')
     const runtime = required((await processes('containerd'))[0], 'containerd')
     rmSync(pathIn(root, 'database'))
     process.kill(runtime, 'SIGKILL')
     const restarted = async () => {
-      const servers = await processes('httpd')
+      const servers = await webServers()
       return servers.some((pid) => pid !== server) ? servers : undefined
     }
     equal((await eventually('a new server', restarted, 90_000)).length, 1)
