@@ -28,12 +28,17 @@ function runToEnd(command: readonly string[], input = ''): Promise<void> {
   return Promise.resolve()
 }
 
-async function failureOf(command: readonly string[], ready: string): Promise<string | undefined> {
-  const child = spawn('unshare', [...asNobody, ...command], { stdio: ['ignore', 'pipe', 'pipe'], timeout: 200_000 })
+async function failureOf(
+  command: readonly string[],
+  ready: string,
+  stopSignal: NodeJS.Signals = 'SIGTERM',
+): Promise<string | undefined> {
+  const limit = { timeout: 200_000, killSignal: 'SIGKILL' } as const
+  const child = spawn('unshare', [...asNobody, ...command], { stdio: ['ignore', 'pipe', 'pipe'], ...limit })
   let log = ''
   const read = (chunk: Buffer): void => {
     log += chunk.toString()
-    if (log.includes(ready) && !child.killed) child.kill('SIGTERM')
+    if (log.includes(ready) && !child.killed) child.kill(stopSignal)
   }
   for (const stream of [child.stdout, child.stderr]) stream.on('data', read)
   await once(child, 'close')
@@ -65,7 +70,8 @@ function mysql(version: string): Programs {
   const ready = version === '5.7' ? 'End of list of non-natively partitioned tables' : 'ready for connections'
   return {
     initialize: (folder) => runToEnd([server, ...mysqlFlags(folder), '--initialize-insecure']),
-    failure: (folder) => failureOf([server, ...mysqlFlags(folder)], ready),
+    // A SIGTERM that comes just before the server waits for connections can leave it hanging in its shutdown.
+    failure: (folder) => failureOf([server, ...mysqlFlags(folder)], ready, 'SIGKILL'),
   }
 }
 
