@@ -63,6 +63,8 @@ export class SmallMachine {
   readonly #doubts: string[] = []
   #watching: Promise<void> | undefined
   #isWatched = false
+  /** As the other peers report it. The daemon's own log is on that disk, and can lack the line. */
+  #wasDiskFull = false
 
   get cluster(): TestCluster {
     if (this.#cluster === undefined) throw new Error('the cluster has not started')
@@ -106,8 +108,10 @@ export class SmallMachine {
     this.#watching = (async () => {
       while (this.#isWatched) {
         for (const name of this.cluster.others(small.name)) {
-          const state = (await this.cluster.local.status(name)).peers.find((peer) => peer.name === small.name)?.state
-          if (state !== 'alive') this.#doubts.push(`${name} took it for ${state}`)
+          const { peers } = await this.cluster.local.status(name)
+          const seen = peers.find((peer) => peer.name === small.name)
+          if (seen?.state !== 'alive') this.#doubts.push(`${name} took it for ${seen?.state}`)
+          if (seen?.finding?.code === 'disk-full') this.#wasDiskFull = true
         }
         await setTimeout(200)
       }
@@ -128,7 +132,7 @@ export class SmallMachine {
   #hasHandedOver(now: Identity): boolean {
     const before = this.#before
     if (before?.leader !== small.name || now.leader === small.name || now.term !== before.term + 1) return false
-    return now.pid === before.pid && this.cluster.log(small.name).includes('the disk under the store is full')
+    return now.pid === before.pid && this.#wasDiskFull
   }
 
   /** The peer has come to no harm, and takes writes. */
