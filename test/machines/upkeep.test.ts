@@ -133,6 +133,10 @@ describe('machines / a year of upkeep', function () {
     )
     deepEqual(places.toSorted(), ['db m1', 'web m1', 'web m2'])
     deepEqual(await onBoth('journalctl --unit=shoal --output=cat | grep "nft failed" || true'), ['', ''])
+    // Until the site had its certificate, a site check could request it by HTTP, as a visitor would.
+    const isOfSiteCheck = (packet: string): boolean => /\b192\.168\.77\.1[12]\.80\b/.test(packet)
+    const unexpected = (await wire.takeUnencrypted()).filter((packet) => !isOfSiteCheck(packet))
+    deepEqual(unexpected, [])
   })
 
   it('both nodes are upgraded to Debian 13 at the same time', () =>
