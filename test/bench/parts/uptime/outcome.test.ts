@@ -1,6 +1,6 @@
 // Which failures count against the bound of `bench uptime`.
 import { deepEqual } from 'node:assert/strict'
-import { outcomeOf, type Visit } from './outcome.ts'
+import { beforePending, outcomeOf, servesAgainMs, type Visit } from './outcome.ts'
 
 /** A read each second for a minute. */
 const reads = (fails: (second: number) => boolean): Visit[] =>
@@ -32,6 +32,16 @@ describe('bench / uptime / outcome', () => {
       [9_000, 40_000],
     )
     deepEqual(recoverySeconds, [4.5])
+  })
+
+  it('does not take successes around a pending request for a recovery', () => {
+    const visits = reads((second) => second < 50)
+    const servesDespite = (kind: Visit['kind'], fromMs: number) =>
+      servesAgainMs(beforePending(visits, [{ kind, fromMs }]), downtime.toMs)
+    deepEqual(
+      [servesDespite('write', 55_500), servesDespite('write', 59_500), servesDespite('download', 55_500)],
+      [undefined, 50_500, 50_500],
+    )
   })
 
   it('does not take single successes for a recovery', () => {

@@ -13,6 +13,9 @@ export interface Visit extends Span {
   readonly failure: string | undefined
 }
 
+/** A visit that has not ended. */
+export type PendingVisit = Pick<Visit, 'kind' | 'fromMs'>
+
 /** What a fault has cost the visitors. */
 export interface Outcome {
   readonly requests: number
@@ -25,10 +28,18 @@ export interface Outcome {
 /** The site serves again with the first of so many reads and writes in a row that succeed. */
 const successesInRow = 10
 
+const isRequest = ({ kind }: PendingVisit): boolean => kind === 'read' || kind === 'write'
+
+/** The visits that began before every pending read and write. No later failure can come between them. */
+export function beforePending(visits: readonly Visit[], pending: readonly PendingVisit[]): readonly Visit[] {
+  const oldestMs = Math.min(...pending.filter(isRequest).map(({ fromMs }) => fromMs))
+  return visits.filter(({ fromMs }) => fromMs < oldestMs)
+}
+
 /** When the site served again after `sinceMs`; undefined if it has not yet. */
 export function servesAgainMs(visits: readonly Visit[], sinceMs: number): number | undefined {
   const requests = visits
-    .filter(({ kind, fromMs }) => fromMs >= sinceMs && (kind === 'read' || kind === 'write'))
+    .filter((visit) => visit.fromMs >= sinceMs && isRequest(visit))
     .toSorted((a, b) => a.fromMs - b.fromMs)
   let successes = 0
   for (const [index, { failure }] of requests.entries()) {

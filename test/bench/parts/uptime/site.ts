@@ -15,7 +15,7 @@ import { Disks } from '../../../support/clusters/disks.ts'
 import { postgresAndNodeImage } from '../../../support/images/postgres-image.ts'
 import { isServing, secondsUntil } from '../../cluster.ts'
 import { lan, type Layout, machineCount } from './layouts.ts'
-import { type Outcome, outcomeOf, servesAgainMs, type Span } from './outcome.ts'
+import { type Outcome, outcomeOf, type Span } from './outcome.ts'
 import { host, type ProjectOptions, writeProject } from './project.ts'
 import { copyOfSources } from './sources.ts'
 import { Visitors } from './visitors.ts'
@@ -239,10 +239,10 @@ export class Site {
 
   async #serves(): Promise<void> {
     const sinceMs = performance.now()
-    const visits = this.#visitors?.visits
-    if (visits === undefined) return
-    await until('the site to serve', async () => servesAgainMs(visits, sinceMs) !== undefined).catch((error) => {
-      throw new Error(`${error.message}: ${visits.findLast(({ failure }) => failure !== undefined)?.failure}`)
+    const visitors = this.#visitors
+    if (visitors === undefined) return
+    await until('the site to serve', async () => visitors.isServedSince(sinceMs)).catch((error) => {
+      throw new Error(`${error.message}: ${visitors.visits.findLast(({ failure }) => failure !== undefined)?.failure}`)
     })
   }
 

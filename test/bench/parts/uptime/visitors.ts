@@ -7,7 +7,7 @@ import { text } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { connect, createSecureContext } from 'node:tls'
 import { WebSocket } from 'ws'
-import type { Visit } from './outcome.ts'
+import { beforePending, type PendingVisit, servesAgainMs, type Visit } from './outcome.ts'
 import { host } from './project.ts'
 
 /** How much visitors ask of the machines. */
@@ -29,7 +29,7 @@ export class Visitors {
   readonly #acknowledged: number[] = []
   readonly #kept = new Agent({ keepAlive: true })
   readonly #fresh = new Agent()
-  readonly #pending = new Set<Promise<boolean>>()
+  readonly #pending = new Map<Promise<boolean>, PendingVisit>()
   readonly #loops: readonly Promise<void>[]
   readonly #pace: Pace
   #isStopped = false
@@ -54,8 +54,14 @@ export class Visitors {
   async stop(): Promise<void> {
     this.#isStopped = true
     await Promise.all(this.#loops)
-    await Promise.all(this.#pending)
+    await Promise.all(this.#pending.keys())
     this.#kept.destroy()
+  }
+
+  /** Whether the site has served again since then, however the pending requests end. */
+  isServedSince(sinceMs: number): boolean {
+    const settled = beforePending(this.visits, [...this.#pending.values()])
+    return servesAgainMs(settled, sinceMs) !== undefined
   }
 
   /** How many rows the database lacks, though their write was acknowledged. */
@@ -83,7 +89,7 @@ export class Visitors {
       () => note(),
       (error) => note(String(error.cause ?? error)),
     )
-    this.#pending.add(ended)
+    this.#pending.set(ended, { kind, fromMs })
     return ended
   }
 
