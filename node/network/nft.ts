@@ -5,6 +5,7 @@ import { runCommand } from '../platform/processes.ts'
 import { type CommandResult, killedStatus } from '../platform/standing-shells.ts'
 import { commandFailed } from './errors.ts'
 import { commandTimeoutMs } from './limits.ts'
+import { sharedRun } from './shared-run.ts'
 import { ownTransactions } from './tables/own-transactions.ts'
 
 /** This daemon's calls of nft, by kinds that can hang apart: the kernel lists rules without its lock for changes. */
@@ -15,9 +16,20 @@ const watchedTransactionMaxChars = 256 * 1024
 /** A refusal is an answer too. */
 const hasAnswered = ({ status }: CommandResult): boolean => status !== killedStatus
 
-/** Runs `nft` with arguments that change nothing. */
-export const readRules = (...args: readonly string[]): Promise<CommandResult> =>
+const read = (args: readonly string[]): Promise<CommandResult> =>
   nftWork.reads.track(runCommand('nft', args, { timeoutMs: commandTimeoutMs }), hasAnswered)
+
+/** By their arguments. One change of the ruleset makes many parts of the daemon ask the same, several times. */
+const reads = new Map<string, () => Promise<CommandResult>>()
+
+/** Runs `nft` with arguments that change nothing. The answer is never older than the call. */
+function readRules(...args: readonly string[]): Promise<CommandResult> {
+  const shared = reads.getOrInsertComputed(args.join(' '), () => sharedRun(() => read(args)))
+  return shared()
+}
+
+/** All tables of nftables with their chains, without rules. All checks of the ruleset share this call. */
+export const listChains = (): Promise<CommandResult> => readRules('list', 'chains')
 
 /** The error for what nft said. */
 export const nftRefused = (reason: string): ReturnType<typeof commandFailed.make> => commandFailed.make({ command: 'nft', reason: reason.trim().slice(0, 500) })

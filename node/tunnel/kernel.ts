@@ -66,12 +66,17 @@ export class Kernel {
     return this.#inForce !== undefined
   }
 
+  /** Sets the table of nftables, and leaves the device and the routes alone. */
+  async loadRules(notesTraffic: boolean): Promise<void> {
+    this.#foreignEdits = foreignEdits()
+    await replaceTables(tunnelRules(this.#settings, notesTraffic))
+  }
+
   /** Makes the device or takes the one that runs, whose links go on. */
   async setUp(mtu: number, notesTraffic: boolean): Promise<void> {
     this.#inForce = undefined
     try {
-      this.#foreignEdits = foreignEdits()
-      await replaceTables(tunnelRules(this.#settings, notesTraffic))
+      await this.loadRules(notesTraffic)
       // Also if the device cannot be made.
       await batch('ip', guardLines(this.#own))
       const { peers } = await ensureDevice(this.#settings)

@@ -58,6 +58,7 @@ export class Tunnel implements Startable {
   #hasMoved = false
   #isSampleDue = true
   #isCheckDue = false
+  #areRulesDue = false
   #sampledMs = Number.NEGATIVE_INFINITY
   #placedMs = Number.NEGATIVE_INFINITY
   #tick: { readonly atMs: number; readonly timer: Timer } | undefined
@@ -171,9 +172,9 @@ export class Tunnel implements Startable {
     return this.#kernel.areRulesEdited
   }
 
-  /** Sets rules and routes anew, which another program may have flushed. */
+  /** Sets the rules anew, which another program may have flushed. */
   repair(): void {
-    this.#kernel.doubt()
+    this.#areRulesDue = true
     this.#working.changed()
   }
 
@@ -316,7 +317,10 @@ export class Tunnel implements Startable {
 
   async #work(): Promise<void> {
     if (this.#isCheckDue) await this.#check()
+    const areRulesDue = this.#areRulesDue
+    this.#areRulesDue = false
     if (!this.#kernel.isSetUp || this.#notesTraffic !== this.#paths.isSparse) await this.#setUp()
+    else if (areRulesDue) await this.#kernel.loadRules(this.#notesTraffic)
     const { resets, points } = this.#dials.take()
     const isOutdated = this.#isOutdated || resets.size > 0
     const resting = this.#paths.isSparse ? this.#roster.resting : new Map()

@@ -9,7 +9,7 @@ import { nodes } from '../../client/resource-types.ts'
 import { sameJson } from '../../objects/pods/fnv.ts'
 import { onNetworkChange } from '../kernel/monitor.ts'
 import { retryDelayMs } from '../limits.ts'
-import { listTable, transact } from '../nft.ts'
+import { listChains, transact } from '../nft.ts'
 import { foreignEdits, onRulesetChange } from '../tables/monitor.ts'
 import { replaceTables } from '../tables/replace.ts'
 import { hasDevice, isDeviceIntact, removeDevice, setUpDevice } from './device.ts'
@@ -19,6 +19,8 @@ import type { PodRanges } from './stand-in.ts'
 /** After so many failures in a row the device is removed, so that other nodes stop sending to it. */
 const maxFailures = 3
 const pauseAfterFailuresMs = 600_000
+
+const hasTable = async (): Promise<boolean> => (await listChains()).stdout.includes(`table ${clientsTable} {`)
 
 interface KeeperDeps {
   readonly informers: Informers
@@ -41,6 +43,8 @@ export class ClientAddresses {
   #inForce: string | undefined
   #foreignEdits = 0
   #isDeviceSetUp = false
+  /** A change of the ruleset or of the Nodes cannot have damaged it. */
+  #isDeviceCheckDue = false
   #failures = 0
   #pausedUntilMs = 0
 
@@ -55,7 +59,10 @@ export class ClientAddresses {
   start(): void {
     const changed = (): void => this.#syncing.changed()
     this.#unsubscribe = together(
-      onNetworkChange(this.#deps, changed),
+      onNetworkChange(this.#deps, () => {
+        this.#isDeviceCheckDue = true
+        changed()
+      }),
       onRulesetChange(this.#deps, changed),
       this.#deps.informers.of(nodes).onChange(({ kind, object, previous }) => {
         if (kind === 'deleted' || !sameJson(clientNodeOf(previous), clientNodeOf(object))) changed()
@@ -97,6 +104,8 @@ export class ClientAddresses {
     const load = (): Promise<void> => this.#load(clientRules(ranges, { ...own, hasDevice: hasDevice() }, others))
     // The rules guard the device's port, so they come first. They lead into the device only once it is there.
     await load()
+    if (this.#isDeviceSetUp && !this.#isDeviceCheckDue) return
+    this.#isDeviceCheckDue = false
     if (this.#isDeviceSetUp && (await isDeviceIntact(ranges, podMtu))) return
     await setUpDevice(own.podCidr, ranges, podMtu)
     this.#isDeviceSetUp = true
@@ -105,7 +114,7 @@ export class ClientAddresses {
 
   async #load(rules: string): Promise<void> {
     const edits = foreignEdits()
-    if (rules === this.#inForce && edits === this.#foreignEdits && (await listTable(clientsTable)) !== '') return
+    if (rules === this.#inForce && edits === this.#foreignEdits && (await hasTable())) return
     await replaceTables(rules)
     this.#inForce = rules
     this.#foreignEdits = edits

@@ -5,11 +5,10 @@
 import { messageOf } from '../../base/errors.ts'
 import type { Logger } from '../../base/logger.ts'
 import { runCommand } from '../../platform/processes.ts'
-import type { CommandResult } from '../../platform/standing-shells.ts'
 import { clientsDevice } from '../clients/rules.ts'
 import { commandFailed } from '../errors.ts'
 import { commandTimeoutMs } from '../limits.ts'
-import { readRules, transact } from '../nft.ts'
+import { listChains, transact } from '../nft.ts'
 import { bridgeName } from '../overlay/cni.ts'
 import { type Hook, type Opening, type OpeningContext, openings, planChain } from './plan.ts'
 import { type ListedChain, readFirewalls } from './reading.ts'
@@ -27,9 +26,6 @@ const told: { readonly [hook in Hook]: string } = {
 
 /** iptables inserts by position, so the tunnel and the Pod network take turns. */
 let lastTurn: Promise<unknown> = Promise.resolve()
-
-/** All tables of nftables with their chains, without rules. */
-export const listChains = (): Promise<CommandResult> => readRules('list', 'chains')
 
 export class Firewall {
   readonly #podNetworks: readonly string[]

@@ -18,7 +18,7 @@ import type { NetworkPolicy } from '../../objects/generated/networking-v1.ts'
 import { hasIsolatedLabel } from '../../objects/services/isolated.ts'
 import { type Family, familyOf, podNetworkIpv6 } from '../../objects/services/ip-families.ts'
 import { promptPolicyPods, retryDelayMs, selectionListedMs } from '../limits.ts'
-import { objection, readRules } from '../nft.ts'
+import { listChains, objection } from '../nft.ts'
 import { bridgeMac } from '../overlay/bridge.ts'
 import { showBridged } from '../overlay/bridged.ts'
 import { Selection } from '../selection.ts'
@@ -268,7 +268,7 @@ export class PolicyEnforcer {
     const tables = ['ip', 'ip6', 'bridge'].map((family) => `table ${family} ${policyTable}`)
     const wanted = tables.filter((table) => this.#rules?.includes(`${table} {`))
     if (wanted.length === 0) return true
-    const { status, stdout } = await readRules('list', 'tables')
-    return status !== 0 || wanted.every((table) => stdout.includes(`${table}\n`))
+    const { status, stdout } = await listChains()
+    return status !== 0 || wanted.every((table) => stdout.includes(`${table} {`))
   }
 }

@@ -6,12 +6,13 @@ import type { Logger } from '../../base/logger.ts'
 import type { Family } from '../../objects/services/ip-families.ts'
 import { Dialogue } from '../../platform/dialogue.ts'
 import { changesPerSession, commandTimeoutMs, lineTransactionMaxChars } from '../limits.ts'
-import { Firewall, listChains, type Obstacle } from '../firewall/firewall.ts'
+import { Firewall, type Obstacle } from '../firewall/firewall.ts'
 import type { OpeningContext } from '../firewall/plan.ts'
 import { FlushGuard } from '../flush-guard/guard.ts'
-import { nftRefused, nftWork, transact } from '../nft.ts'
+import { listChains, nftRefused, nftWork, transact } from '../nft.ts'
 import { routeBridged } from '../overlay/bridged.ts'
 import { bridgeName } from '../overlay/cni.ts'
+import { sharedRun } from '../shared-run.ts'
 import { foreignEdits } from '../tables/monitor.ts'
 import { ownTransactions } from '../tables/own-transactions.ts'
 import { replaceTables } from '../tables/replace.ts'
@@ -55,10 +56,7 @@ export class NftDriver {
   #isGone = false
   /** Settles when the latest load of whole tables has ended. */
   #loaded: Promise<unknown> = Promise.resolve()
-  /** Settles when the latest check has ended. */
-  #checked: Promise<unknown> = Promise.resolve()
-  /** The check that has not begun yet. All who ask meanwhile share it, or they would pile up behind a slow load. */
-  #nextCheck: Promise<boolean> | undefined
+  readonly #sharedCheck = sharedRun(() => this.#check())
   /** At any check. Not every kernel takes that table. */
   #hadBridgeTable = false
   readonly #chains: Record<Family, Set<string>> = { IPv4: new Set(), IPv6: new Set() }
@@ -163,27 +161,31 @@ export class NftDriver {
    * Debian's nftables.service begins with it: then the next `apply` loads everything. It may be asked while rules are applied.
    */
   isIntact(): Promise<boolean> {
-    if (this.#nextCheck !== undefined) return this.#nextCheck
-    this.#nextCheck = this.#checkAfter(this.#checked)
-    this.#checked = Promise.allSettled([this.#nextCheck])
-    return this.#nextCheck
+    return this.#sharedCheck()
   }
 
-  async #checkAfter(previous: Promise<unknown>): Promise<boolean> {
-    await previous
-    await this.#loaded
-    this.#nextCheck = undefined
+  async #check(): Promise<boolean> {
+    const loaded = this.#loaded
+    await loaded
     if (this.#inForce === undefined) return true
-    const { status, stdout } = await listChains()
-    const tables = new Set(stdout.split('\n'))
+    // Pods wait meanwhile, so nft is not asked what the kernel has reported already.
+    const listed = this.#foreignEdits === foreignEdits() ? await listChains() : undefined
+    const opening = this.#firewall.open(listed?.stdout)
+    // A load that has begun meanwhile restores whatever the list lacks.
+    if (loaded === this.#loaded) {
+      this.#isGone = this.#foreignEdits !== foreignEdits() || (listed?.status === 0 && !this.#hasTables(listed.stdout))
+    }
+    if (!this.#isGone) return opening.then(() => true)
+    this.#logger.warn('somebody removed or changed the rules; loading all of them')
+    return false
+  }
+
+  #hasTables(listed: string): boolean {
+    const tables = new Set(listed.split('\n'))
     const hasBridgeTable = tables.has(`table bridge ${tableName} {`)
     const hasAll = (hasBridgeTable || !this.#hadBridgeTable) && this.#contexts.every(({ family }) => tables.has(`table ${tableOf(family)} {`))
     this.#hadBridgeTable ||= hasBridgeTable
-    this.#isGone = (status === 0 && !hasAll) || this.#foreignEdits !== foreignEdits()
-    const opening = this.#firewall.open(stdout)
-    if (this.#isGone) this.#logger.warn('somebody removed or changed the rules; loading all of them')
-    else await opening
-    return !this.#isGone
+    return hasAll
   }
 
   #remember(family: Family, elements: Elements): void {

@@ -2,6 +2,7 @@
 // atomic for packets: one that is between the new hook and the old one at the commit passes neither's rules.
 import { commandFailed } from '../errors.ts'
 import { listTable, transact } from '../nft.ts'
+import { takeDeletion } from './monitor.ts'
 
 /** The part of a script, or of nft's listing, that defines the table. */
 const definitionOf = (table: string, text: string): string =>
@@ -28,9 +29,16 @@ function emptying(table: string, present: readonly string[], wanted: ReadonlySet
  */
 export async function replaceTables(script: string, previous?: string): Promise<void> {
   let refilling = script
+  let expectsMissing = false
   for (const [deletion, table = ''] of script.matchAll(/^delete table (.+)\n/gm)) {
     const wanted = new Set(objectsIn(definitionOf(table, script)))
     if (wanted.size === 0) continue
+    if (takeDeletion(table)) {
+      // Pods wait after a flush, so the kernel is not asked first. It refuses to create a table that exists.
+      refilling = refilling.replace(`add table ${table}\n${deletion}`, `create table ${table}\n`)
+      expectsMissing = true
+      continue
+    }
     const present = objectsIn(definitionOf(table, previous ?? (await listTable(table))))
     if (present.length > 0) refilling = refilling.replace(deletion, `${emptying(table, present, wanted)}\n`)
   }
@@ -38,6 +46,7 @@ export async function replaceTables(script: string, previous?: string): Promise<
     await transact(refilling)
   } catch (error) {
     if (refilling === script || !commandFailed.is(error)) throw error
+    if (expectsMissing) return replaceTables(script)
     // The table has just been removed, or another version has given one of its sets another type.
     await transact(script)
   }
