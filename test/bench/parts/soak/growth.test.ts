@@ -31,6 +31,15 @@ describe('bench / soak / growth', () => {
     equal(grows([10, 1, 1, 1, 1, 1, 1, 1, 1], { limit: 9 }), true)
   })
 
+  it('compares each reading with the limit of its own rest', () => {
+    const exceeds = (limits: readonly number[]): boolean => {
+      const samples = limits.flatMap((limit, index) => samplesOf([57 - index], { limit }))
+      return growthFigures(samples, true).some(missed)
+    }
+    equal(exceeds([57, 56]), false)
+    equal(exceeds([56, 57]), true)
+  })
+
   it('does not pass a run that lacks its last third', () => {
     equal(grows([5, 5, 5, 5, 5, 5]), true)
   })

@@ -34,9 +34,17 @@ const valuesOf = (samples: readonly Sample[], name: string): readonly number[] =
 const inThird = (samples: readonly Sample[], third: number): readonly Sample[] =>
   samples.filter((sample) => sample.third === third)
 
-function judge(samples: readonly Sample[], { name, unit, limit, noise }: Reading): Figure {
-  if (limit !== undefined)
-    return count(`${name}, highest`, Math.max(...valuesOf(samples, name)), unit, { atMost: limit })
+/** A limit may differ between rests, so each reading is compared with its own. The one nearest to it is reported. */
+function judgeLimit(samples: readonly Sample[], latest: Reading): Figure {
+  const excessOf = ({ value, limit = 0 }: Reading): number => value - limit
+  const all = samples.flatMap(({ readings }) => readings).filter(({ name }) => name === latest.name)
+  const [{ name, value, unit, limit = 0 } = latest] = all.toSorted((a, b) => excessOf(b) - excessOf(a))
+  return count(`${name}, highest`, value, unit, { atMost: limit })
+}
+
+function judge(samples: readonly Sample[], latest: Reading): Figure {
+  const { name, unit, limit, noise } = latest
+  if (limit !== undefined) return judgeLimit(samples, latest)
   const second = valuesOf(inThird(samples, 2), name)
   const last = valuesOf(inThird(samples, 3), name)
   if (second.length === 0 || last.length === 0) return count(name, Number.NaN, unit, { atMost: 0 })
