@@ -2,7 +2,7 @@
 // with needrestart in automatic mode, the network's services are restarted, and both reboot. Nobody types a Shoal
 // command until the last case. The cases build on each other.
 import { deepEqual, match } from 'node:assert/strict'
-import { outcomeOf, servesAgainMs, type Span, type Visit } from '../bench/parts/uptime/outcome.ts'
+import { outcomeOf, type Span, type Visit } from '../bench/parts/uptime/outcome.ts'
 import type { Visitors } from '../bench/parts/uptime/visitors.ts'
 import { eventually } from '../support/eventually.ts'
 import { postgresAndNodeImage } from '../support/images/postgres-image.ts'
@@ -50,8 +50,8 @@ describe('machines / a year of upkeep', function () {
   async function untilServed(groups: readonly Visitors[], sinceMs: number, downtimes: Span[]): Promise<void> {
     const isNewWrite = ({ kind, fromMs, failure }: Visit): boolean =>
       kind === 'write' && fromMs > sinceMs && failure === undefined
-    const isServed = ({ visits }: Visitors): boolean =>
-      visits.some(isNewWrite) && downtimes.every(({ toMs }) => servesAgainMs(visits, toMs) !== undefined)
+    const isServed = (group: Visitors): boolean =>
+      group.visits.some(isNewWrite) && downtimes.every(({ toMs }) => group.isServedSince(toMs))
     await eventually('answers', () => groups.every(isServed), patienceMs).catch((cause: unknown) => {
       const last = groups.map(({ visits }) => visits.findLast(({ failure }) => failure !== undefined)?.failure)
       throw new Error(`the site does not serve: ${last.join('; ')}`, { cause })
