@@ -9,8 +9,11 @@ import { type CommandResult, killedStatus, StandingShells, unstartedStatus } fro
 import { inCLocale } from './text/locale.ts'
 
 export interface CommandOptions {
-  /** Written to standard input, which is then closed. */
-  readonly input?: string | Uint8Array
+  /**
+   * Written to standard input, which is then closed. With a promise the program starts ahead of its input, and gets
+   * none if that is rejected.
+   */
+  readonly input?: string | Uint8Array | Promise<Uint8Array>
   readonly env?: { readonly [name: string]: string | undefined }
   readonly cwd?: string
   /** The child is killed after this long; one that hangs in the kernel, as on a server that is gone, is left to itself. */
@@ -109,7 +112,9 @@ function startCommand(file: string, args: readonly string[], options: CommandOpt
     child.on('close', (code, by) => settle(code ?? 128 + (by === null ? 0 : constants.signals[by])))
     // A child that exits without reading closes the pipe; its status tells the story.
     child.stdin?.on('error', () => undefined)
-    child.stdin?.end(options.input)
+    const { input } = options
+    if (input instanceof Promise) input.then((bytes) => child.stdin?.end(bytes), () => child.stdin?.end())
+    else child.stdin?.end(input)
     if (signal?.aborted === true) kill()
   })
 }

@@ -20,6 +20,19 @@ describe('platform / processes', () => {
     equal((await runCommand('printf', ['%s|', 'a b', '$HOME; ls'])).stdout, 'a b|$HOME; ls|')
   })
 
+  it('starts a program ahead of its input, and gives it none if that fails', async () => {
+    const input = Promise.withResolvers<Uint8Array>()
+    const heard: Buffer[] = []
+    const onOutput = (chunk: Buffer): void => {
+      heard.push(chunk)
+      input.resolve(Buffer.from('late'))
+    }
+    await runCommand('sh', ['-c', 'echo started; cat'], { input: input.promise, onOutput })
+    equal(heard.join(''), 'started\nlate')
+    const failed = await runCommand('cat', [], { input: Promise.reject(new Error('no input')) })
+    deepEqual(failed, { status: 0, stdout: '', stderr: '' })
+  })
+
   it('does not fail when the program reads nothing of a large input', async () => {
     equal((await runCommand('true', [], { input: 'x'.repeat(1 << 20) })).status, 0)
   })

@@ -60,12 +60,14 @@ export class InPlaceBackup {
     const live = required(this.#live, 'what was read in place')
     const { paths }: ChangeList = JSON.parse(await readFile(required(changesFile, 'the changes'), 'utf8'))
     if (paths.length === 0) return live
-    const staged = await this.#save(folder, this.#options)
+    const saving = this.#save(folder, this.#options)
+    const merged = await this.#session.merge(live, saving, paths)
+    const staged = await saving
     const changes = changesOf(paths)
     const isKept = ({ path }: { readonly path: string }): boolean => !isReplaced(changes, path)
     const links = [...live.notes.links.filter(isKept), ...staged.notes.links]
     const sparse = [...live.notes.sparse.filter(isKept), ...staged.notes.sparse]
-    return { ...(await this.#session.merge(live, staged, paths)), notes: { links, sparse } }
+    return { ...merged, notes: { links, sparse } }
   }
 
   /** Without an instant, only files that were removed or replaced meanwhile may be missing. */

@@ -100,24 +100,34 @@ export class Session {
     return snapshot.tree
   }
 
-  /** The tree that has the changed paths from `staged`, and all others from `live`. */
-  async merge(live: SavedTree, staged: SavedTree, paths: readonly string[]): Promise<SavedTree> {
+  /**
+   * The tree that has the changed paths from the outcome of `saving`, and all others from `live`. The merger starts
+   * meanwhile, which takes about as long.
+   */
+  async merge(live: SavedTree, saving: Promise<SavedTree>, paths: readonly string[]): Promise<SavedTree> {
     const { files, repository, signal } = this.#access
-    const indexes = (await files.list(repository, 'index')).map(({ name }) => name)
-    const gateway = await openGateway(files, repository)
-    const order: MergeOrder = {
-      url: gateway.url.replace('rest:', ''),
-      cache: this.#cache,
-      key: this.key,
-      isCompressed: this.#config.version === compressedFormat,
-      indexes,
-      live: live.tree,
-      staged: staged.tree,
-      paths,
-    }
+    const opening = saving.then(() => openGateway(files, repository))
+    const input = opening.then(async (gateway) => {
+      const order: MergeOrder = {
+        url: gateway.url.replace('rest:', ''),
+        cache: this.#cache,
+        key: this.key,
+        isCompressed: this.#config.version === compressedFormat,
+        indexes: (await files.list(repository, 'index')).map(({ name }) => name),
+        live: live.tree,
+        staged: (await saving).tree,
+        paths,
+      }
+      return Buffer.from(JSON.stringify(order))
+    })
     const command = [...expendable, process.execPath, '--max-semi-space-size=2', merger]
-    const options = { input: Buffer.from(JSON.stringify(order)), signal }
-    const { status, stdout, stderr } = await runCommand('setpriv', command, options).finally(() => gateway.close())
+    const merging = runCommand('setpriv', command, { input, signal })
+    // Both programs must have ended before a failure lets the next run begin.
+    await Promise.allSettled([input, merging])
+    const gateway = await opening
+    gateway.close()
+    await input
+    const { status, stdout, stderr } = await merging
     signal.throwIfAborted()
     if (gateway.failed.aborted) throw asHolderFailure(gateway.failed.reason)
     if (status !== 0) {
@@ -125,7 +135,7 @@ export class Session {
       throw resticFailed.make({ status, reason: `the changed files cannot be merged into the copy: ${said}` })
     }
     const { tree, droppedBytes }: MergeResult = JSON.parse(stdout)
-    return { tree, bytes: Math.max(0, live.bytes - droppedBytes) + staged.bytes }
+    return { tree, bytes: Math.max(0, live.bytes - droppedBytes) + (await saving).bytes }
   }
 
   /** Writes a snapshot, and answers its id. */
