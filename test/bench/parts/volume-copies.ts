@@ -216,7 +216,7 @@ export async function measureCopies(setting: CopiesSetting, say: (line: string) 
 /** The figures of all file systems that this user can make, with both shapes. */
 export async function copiesFigures(isQuick: boolean, say: (line: string) => void): Promise<readonly Figure[]> {
   const figures: Figure[] = []
-  const size = isQuick ? { mebibytes: 32, rounds: 1 } : { mebibytes: 1024, rounds: 3 }
+  const size = isQuick ? { mebibytes: 32, rounds: 1 } : { mebibytes: 1024, rounds: 5 }
   for (const type of process.getuid?.() === 0 ? fileSystems : [undefined]) {
     for (const shape of ['many files', 'one file'] as const)
       figures.push(...(await measureCopies({ type, shape, ...size }, say)))
