@@ -38,6 +38,7 @@ const clock = systemClock()
 
 const wait = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms))
 const nodeName = (number: number): string => `node-${String(number).padStart(4, '0')}`
+const zoneOf = (number: number): string => `zone-${number % 3}`
 const nodeAddress = (number: number): string => `192.168.${number >> 8}.${number & 255}`
 const podAddress = (node: number, host: number): string => `10.${128 + (node >> 8)}.${node & 255}.${host}`
 
@@ -61,6 +62,13 @@ const template = (labels: { readonly [name: string]: string }) => ({
     ],
   },
 })
+
+/** Gives each endpoint in a row the zone of its Node. */
+const withTrueZones = (text: string): string =>
+  text.replace(
+    /("nodeName":"node-(\d+)","targetRef":\{[^}]*\},"zone":")[^"]+/g,
+    (_, before: string, number: string) => `${before}${zoneOf(Number(number))}`,
+  )
 
 /** Words of the original's rows, each with what it is in a copy. */
 type Renaming = (text: string, copy: number) => string
@@ -133,7 +141,7 @@ export class LargeCluster {
     await this.client.resource(nodes).create({
       metadata: {
         name,
-        labels: { 'kubernetes.io/hostname': name, 'topology.kubernetes.io/zone': `zone-${number % 3}` },
+        labels: { 'kubernetes.io/hostname': name, 'topology.kubernetes.io/zone': zoneOf(number) },
       },
     })
     await this.client.resource(nodes).patch(
@@ -298,7 +306,8 @@ export class LargeCluster {
       [original, (copy) => `app-${copy}`],
       [clusterIp, (copy) => `10.96.${1 + (copy >> 8)}.${copy & 255}`],
     ])
-    for (const uid of uids) words.set(uid, (copy) => `${copy.toString(16).padStart(8, '0')}${uid.slice(8)}`)
+    // Endpoints are sorted by uid, so its beginning stays.
+    for (const uid of uids) words.set(uid, (copy) => `${uid.slice(0, -8)}${copy.toString(16).padStart(8, '0')}`)
     const placeOf = (name: string, copy: number): number =>
       (places.indexOf(name) + copy * places.length) % this.nodeNames.length
     for (const name of places) words.set(name, (copy) => nodeName(placeOf(name, copy)))
@@ -320,7 +329,7 @@ export class LargeCluster {
         .join('|'),
       'g',
     )
-    return (text, copy) => text.replace(pattern, (word) => words.get(word)?.(copy) ?? word)
+    return (text, copy) => withTrueZones(text.replace(pattern, (word) => words.get(word)?.(copy) ?? word))
   }
 
   #copied(events: readonly RowEvent[], copy: number): readonly Write[] {

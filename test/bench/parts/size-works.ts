@@ -30,6 +30,8 @@ export interface SizeSample {
   readonly memoryWithWorksMiB: number
   /** A peer takes over controllers and scheduler. */
   readonly takeoverMs: number
+  /** The state is as the controllers want it, so they have nothing to write. */
+  readonly takeoverWrites: number
   /** Nothing else gets its turn meanwhile, by the clock. */
   readonly longestTurnMs: number
   /** For a new Pod, from its Deployment to its endpoints, on the peer that holds the works. */
@@ -112,11 +114,13 @@ async function sample(cluster: LargeCluster, pods: number): Promise<SizeSample> 
   turns.enable()
   // It measures from one of its ticks to the next, so it sees nothing before the first.
   await new Promise((resolve) => setTimeout(resolve, 20))
+  const commitsBefore = cluster.api.agreed.commits
   const takeoverMs = await costOf(async () => {
     await cluster.startWorks()
     await cluster.whenQuiet()
   })
   turns.disable()
+  const takeoverWrites = cluster.api.agreed.commits - commitsBefore
   const memoryWithWorksMiB = usedMiB()
   const podMs = await costOfPod(cluster, `new-${pods}`)
   await cluster.stopWorks()
@@ -125,6 +129,7 @@ async function sample(cluster: LargeCluster, pods: number): Promise<SizeSample> 
     memoryMiB,
     memoryWithWorksMiB,
     takeoverMs,
+    takeoverWrites,
     longestTurnMs: turns.max / 1e6,
     podMs,
     decisionMs: decisionMs(cluster),

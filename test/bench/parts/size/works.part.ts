@@ -30,6 +30,7 @@ function podFigures({
     count(`${what}: memory with controllers`, many.memoryWithWorksMiB, 'MiB', { atMost: bounds.memoryMiB }),
     shown('the reference computation', referenceMs, 'ms'),
     ...time('controllers begin', many.takeoverMs, ratios.takeover),
+    count(`${what}: writes meanwhile`, many.takeoverWrites, '', { atMost: 0 }),
     ...time('the longest turn meanwhile', many.longestTurnMs, ratios.turn),
     ...time('one more Pod', many.podMs, ratios.pod),
     ratio(`${what}: times as much as with ${few.pods}`, many.podMs / few.podMs, { atMost: bounds.growth }),
