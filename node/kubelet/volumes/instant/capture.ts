@@ -51,6 +51,7 @@ export class Capture {
   readonly #signal: AbortSignal
   readonly #group: InstantGroup
   #tracking: Tracking | undefined
+  #staging: Staging | undefined
   #hasBegun = false
 
   constructor(deps: CaptureDeps, places: Places, wish: InstantWish, signal: AbortSignal) {
@@ -89,6 +90,7 @@ export class Capture {
 
   close(): void {
     this.#tracking?.close()
+    this.#staging?.close()
   }
 
   /** Answers whether the volume was read in place. */
@@ -98,6 +100,8 @@ export class Capture {
     this.#tracking = new Tracking(this.#places)
     const live = await this.#tracking.start(await this.#pods(), exclude, this.#signal)
     if (live.changing.includes(this.#places.name)) return false
+    // These files will have to be staged, so the stager can start while the others are read.
+    if (live.changing.length > 0) this.#staging = new Staging(this.#places, true)
     await this.#tracking.scan(await readAhead(live), this.#signal)
     return true
   }
@@ -123,7 +127,7 @@ export class Capture {
     }
     await checkRsync(name)
     if (this.#wish.isRepeated === true) await writeFile(notes, '', { flag: 'a' })
-    const staging = new Staging(this.#places, this.#tracking !== undefined)
+    const staging = this.#staging ?? new Staging(this.#places, this.#tracking !== undefined)
     try {
       const standstill = await this.#passes(staging)
       if (await isThere(notes)) await staging.note(this.#signal)

@@ -1,8 +1,12 @@
 // Copies of volumes that are read in place, with the real kernel and real restic.
-import { deepEqual, equal, ok } from 'node:assert/strict'
+import { deepEqual, equal, ok, rejects } from 'node:assert/strict'
+import { spawnSync } from 'node:child_process'
+import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { settleMs } from '../../../../node/kubelet/volumes/instant/limits.ts'
+import { instantStamps } from '../../../../node/kubelet/volumes/instant/staging/places.ts'
 import { InPlaceBench } from '../../../support/copies/in-place.ts'
+import { eventually } from '../../../support/eventually.ts'
 import { agreedCount, writer } from '../../../support/instant/counters.ts'
 import { digestOf } from '../../../support/instant/differences.ts'
 
@@ -48,5 +52,31 @@ describe('copies / rounds / in place', function () {
     await bench.round()
     ok(agreedCount(await bench.restore()) > 0)
     ok(!bench.staged.includes('photo'))
+  })
+
+  it('starts the stager during the read if a file is being written, and ends it when the read fails', async () => {
+    bench = new InPlaceBench()
+    bench.write('photo', 'same')
+    await bench.pods.run('writer', 'v', [
+      'sh',
+      '-c',
+      'exec 3> log; echo >&3; echo ready; while sleep 0.1; do echo >&3; done',
+    ])
+    await pause(settleMs)
+    const stamp = join(bench.pods.volumesDirectory, instantStamps, 'v')
+    const hasStager = (): boolean => spawnSync('flock', ['--nonblock', stamp, 'true']).status === 1
+    const failure = new Error('the holder is gone')
+    const readAhead = async (): Promise<never> => {
+      await eventually('the stager', () => Promise.resolve(hasStager() || undefined), 30_000)
+      throw failure
+    }
+    // With its notes, the stamp stays. A stager that is left would hold the next instant up.
+    await bench.pods.instants.use('v', { isRepeated: true }, () => Promise.resolve())
+    await eventually('the first stager to end', () => Promise.resolve(!hasStager() || undefined), 30_000)
+    await rejects(
+      bench.pods.instants.use('v', { readAhead }, () => Promise.resolve()),
+      { cause: failure },
+    )
+    await eventually('the stager to end', () => Promise.resolve(!hasStager() || undefined), 30_000)
   })
 })
