@@ -131,7 +131,8 @@ export class ExceptionRetries {
   attempt<T>(key: string, run: () => T, again: () => void): T {
     const countBefore = reportCount
     const result = run()
-    const earlier = this.#waiting.get(key)
+    // Mostly nothing waits, and a look-up would hash each new key.
+    const earlier = this.#waiting.size === 0 ? undefined : this.#waiting.get(key)
     if (earlier !== undefined) this.forget(key)
     if (reportCount === countBefore) return result
     const failures = (earlier?.failures ?? 0) + 1

@@ -65,7 +65,10 @@ export interface ControllersDeps {
   readonly defaultTolerationSeconds?: ControllerDeps['defaultTolerationSeconds']
   /** What other informers of this process hold. */
   readonly objects?: SharedObjects
-  /** What a reconcile waits for if the thread has been busy for long. After a takeover there are thousands that ask nobody. */
+  /**
+   * What a controller's start or a reconcile waits for if the thread has been busy for long. After a takeover there are
+   * thousands of reconciles that ask nobody.
+   */
   readonly afterLongTurn?: () => Promise<void> | undefined
   readonly features: ControllerFeatures
   /** More controllers, which need keys, the store or the network. */
@@ -143,12 +146,8 @@ class ControllersTerm implements Term {
 
   async #begin(): Promise<void> {
     await this.#informers.whenSynced(this.#abort.signal)
+    await this.#watchAll()
     if (this.#abort.signal.aborted) return
-    for (const controller of this.#controllers) {
-      const queue = this.#queueOf(controller)
-      this.#queues.set(controller, queue)
-      this.#watchAgain(controller, queue)
-    }
     const beat = (): void => {
       this.#reportProgress()
       this.#followTime()
@@ -156,6 +155,17 @@ class ControllersTerm implements Term {
     }
     beat()
     this.#beat = every(this.#deps.clock, progressEveryMs, beat)
+  }
+
+  /** Each controller is handed all objects of its kinds. In a large cluster, that takes seconds for all of them. */
+  async #watchAll(): Promise<void> {
+    for (const controller of this.#controllers) {
+      const pause = this.#deps.afterLongTurn?.()
+      if (pause !== undefined) await pause
+      if (this.#abort.signal.aborted) return
+      const queue = this.#queues.getOrInsertComputed(controller, () => this.#queueOf(controller))
+      this.#watchAgain(controller, queue)
+    }
   }
 
   #queueOf(controller: Controller): WorkQueue {
@@ -204,13 +214,13 @@ class ControllersTerm implements Term {
     const offsetMs = clock.wallMs() - clock.bootMs()
     const hasMoved = Math.abs(offsetMs - (this.#wallOffsetMs ?? offsetMs)) > timeMovedMs
     this.#wallOffsetMs = offsetMs
-    if (hasMoved) for (const [controller, queue] of this.#queues) this.#watchAgain(controller, queue)
+    if (hasMoved) void this.#watchAll()
   }
 
   #followRehearsal(): void {
     if (!this.#hasRehearsed || this.#deps.rehearsal() !== undefined) return
     this.#hasRehearsed = false
-    for (const [controller, queue] of this.#queues) this.#watchAgain(controller, queue)
+    void this.#watchAll()
   }
 
   /** Beats are counted, and not the time between them: a thread that is starved has fewer. */

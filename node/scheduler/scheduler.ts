@@ -66,6 +66,8 @@ export interface SchedulerDeps {
   readonly features: SchedulerFeatures
   /** What other informers of this process hold. */
   readonly objects?: SharedObjects
+  /** What its start waits for if the thread has been busy for long, as after the lists of a large cluster. */
+  readonly afterLongTurn?: () => Promise<void> | undefined
   /** Freeze every object deeply; for tests. */
   readonly freeze?: boolean
 }
@@ -163,6 +165,8 @@ class Scheduler implements Term {
 
   async #begin(): Promise<void> {
     await this.#informers.whenSynced(this.#abort.signal)
+    const pause = this.#deps.afterLongTurn?.()
+    if (pause !== undefined) await pause
     if (this.#abort.signal.aborted) return
     const shared = { ...this.#deps, client: this.#client, informers: this.#informers, cluster: () => this.#cluster() }
     this.#ends.push(

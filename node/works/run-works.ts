@@ -126,6 +126,7 @@ export async function runWorks(
       works: peer.works,
       health: peer.health,
       objects,
+      afterLongTurn,
     }),
   )
 }

@@ -201,6 +201,45 @@ describe('controllers / manager', () => {
   })
 })
 
+describe('controllers / start in a long turn', () => {
+  let plane: ControlPlane
+  let turn: PromiseWithResolvers<void>
+  let watching: string[]
+
+  // The first of the two makes the turn long.
+  beforeEach(async () => {
+    plane = new ControlPlane()
+    turn = Promise.withResolvers()
+    watching = []
+    plane.more = ['slow', 'next'].map((name) => () => ({
+      name,
+      reconcile: () => Promise.resolve({}),
+      watch: () => {
+        watching.push(name)
+        plane.afterLongTurn = () => turn.promise
+        return () => undefined
+      },
+    }))
+    await plane.start()
+  })
+
+  it('starts the next controller when the turn has ended', async () => {
+    assert.deepEqual(watching, ['slow'])
+    turn.resolve()
+    await plane.run()
+    assert.deepEqual(watching, ['slow', 'next'])
+    await plane.stop()
+  })
+
+  it('starts no more when the work has moved away meanwhile', async () => {
+    plane.works.move(undefined)
+    await plane.run()
+    turn.resolve()
+    await plane.stop()
+    assert.deepEqual(watching, ['slow'])
+  })
+})
+
 describe('controllers / crash between any two writes', () => {
   for (let writes = 0; writes < 24; writes++) {
     it(`converges after a crash behind write ${writes}`, async () => {

@@ -129,6 +129,8 @@ export class ControlPlane {
   rehearsal: Origin | undefined
   /** Further controllers, from the next start on. */
   more: readonly ControllerFactory[] = []
+  /** What the loops wait for between steps of long work. */
+  afterLongTurn: () => Promise<void> | undefined = () => undefined
   #parts: Startable[] = []
 
   constructor() {
@@ -141,6 +143,7 @@ export class ControlPlane {
       transport: () => this.api, clock: this.clock, logger: reportingLogger(silentLogger), metrics: noMetrics, random: seededRandom(1),
       membership: this.membership, takeover: this.takeover, health: this.health, works: this.works,
       refuses: (address: string) => this.signOfLife.then(() => this.refusing.has(address)), freeze: true,
+      afterLongTurn: () => this.afterLongTurn(),
     }
     const controllers = createControllers({
       ...ordinaryCluster, features: loopFeatures, ...shared, featureLevel: () => this.featureLevel,
