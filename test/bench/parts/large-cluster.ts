@@ -180,6 +180,7 @@ export class LargeCluster {
       works,
       takeover,
       objects: this.#objects,
+      afterLongTurn,
       transport: () => this.api.controllersTransport(),
     }
     this.#works = [
@@ -187,7 +188,6 @@ export class LargeCluster {
         ...ordinaryCluster,
         features: loopFeatures,
         ...deps,
-        afterLongTurn,
         rootCa: this.api.authority.certificate,
         agreedTimeMs: () => clock.wallMs(),
       }),

@@ -50,9 +50,12 @@ export interface SizeAnswer {
 const clock = systemClock()
 const mebibyte = 2 ** 20
 const podsPerNode = 30
-/** Applications that are made at once to measure a Pod, and how often; the median counts. */
+/**
+ * Applications that are made at once to measure a Pod, and how often. The median counts: the first round builds the
+ * scheduler's indexes, and some have a full garbage collection.
+ */
 const newApps = 10
-const rounds = 3
+const rounds = 7
 const decisions = 100
 const eventShare = 0.2
 const rowsTogether = 500
@@ -176,7 +179,7 @@ const order = JSON.parse(process.argv[2] ?? '') as SizeOrder
 const cluster = await LargeCluster.start(Math.ceil(Math.min(...order) / podsPerNode))
 // Code that runs for the first time is slow, which would make the smallest cluster look costly, and the growth small.
 await cluster.startWorks()
-for (const prefix of ['warm', 'warmer']) await costOfPod(cluster, prefix)
+await costOfPod(cluster, 'warm')
 await cluster.stopWorks()
 const samples: SizeSample[] = []
 for (const pods of order) samples.push(await sample(cluster, pods))
