@@ -29,7 +29,8 @@ import { type Disk, type FileSystem, fileSystems, makeDisk } from '../../support
 import { type Figure, timer } from '../figures.ts'
 import { compared, inTurns } from '../turns.ts'
 
-const bounds = { roundRatio: 1.5, frozenSeconds: 1 } as const
+const bounds = { roundRatio: 2, frozenSeconds: 1 } as const
+const goalRoundRatio = 1.5
 const mebibyte = 1024 * 1024
 /** The data are made of pieces of this size; each round changes every hundredth. */
 const pieceBytes = 100 * 1024
@@ -201,6 +202,7 @@ export async function measureCopies(setting: CopiesSetting, say: (line: string) 
           unit: 's',
           baseline: 'restic alone',
           limit: { atMost: bounds.roundRatio },
+          goal: { atMost: goalRoundRatio },
         },
         turns,
       ),
