@@ -84,9 +84,13 @@ net() {
 }
 
 on() {
-  local m=$1; shift
-  ip netns exec "$space" ssh -q -i key -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null -o ConnectTimeout=60 \
-    -o ControlMaster=auto -o "ControlPath=$folder/$m.ssh" -o ControlPersist=600 -o ServerAliveInterval=30 "root@$network.1${m#m}" "$@"
+  local m=$1 status=0; shift
+  ip netns exec "$space" ssh -E "$m.ssh-log" -i key -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null \
+    -o ConnectTimeout=60 -o ControlMaster=auto -o "ControlPath=$folder/$m.ssh" -o ControlPersist=600 \
+    -o ServerAliveInterval=30 "root@$network.1${m#m}" "$@" || status=$?
+  # Only the log has the reason when the shared connection ends.
+  [ "$status" != 255 ] || tail -n 3 "$m.ssh-log" >&2
+  return "$status"
 }
 
 beside() { exec ip netns exec "$space" "$@"; }
@@ -135,7 +139,7 @@ start() {
       -netdev "tap,id=net,ifname=$m,script=no,downscript=no" -device "virtio-net-pci,romfile=,netdev=net,mac=52:54:00:00:00:0${m#m}" -device virtio-rng-pci
   done
   for m in "$@"; do
-    until on "$m" true; do
+    until on "$m" true 2> /dev/null; do
       if grep -a 'Kernel panic' "$m.console" >&2; then exit 1; fi
       if [ "$SECONDS" -gt 800 ]; then echo "$m has not booted; its console says:" >&2; tail "$m.console" >&2; exit 1; fi
       sleep 1
@@ -167,7 +171,7 @@ case ${1:-} in
   kill) kill_machine "$2" ;;
   stop)
     for m in m?.pid; do kill_machine "${m%.pid}"; done
-    rm -f m?.disk m?.console m?.kernel bundle began
+    rm -f m?.disk m?.console m?.kernel m?.ssh-log bundle began
     ip netns del "$space" 2> /dev/null || true
     ;;
   *) sed -n '2,/^set/s/^# \?//p' "$0"; exit 2 ;;
