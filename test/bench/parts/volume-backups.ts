@@ -184,6 +184,6 @@ export async function backupFigures(isQuick: boolean, say: (line: string) => voi
   if (isQuick) return measureBackups({ mebibytes: 256, files: 10_000, rounds: 1 }, say)
   return [
     ...(await measureBackups({ mebibytes: 1024, files: 100_000, rounds: 3 }, say)),
-    ...(await measureBackups({ mebibytes: 10_240, files: 1_000_000, rounds: 1 }, say)),
+    ...(await measureBackups({ mebibytes: 10_240, files: 1_000_000, rounds: 3 }, say)),
   ]
 }
