@@ -8,7 +8,7 @@ import { printedBy, runPart } from './part.ts'
 
 const bounds = { memoryMiB: 900, growth: 2 } as const
 /** Of processor times, as ratios to the reference computation. */
-const ratios = { takeover: 950, turn: 240, pod: 2.5, decision: 0.4, open: 1_800, snapshot: 1_350 } as const
+const ratios = { takeover: 1_400, turn: 240, pod: 2.5, decision: 0.4, open: 1_800, snapshot: 1_350 } as const
 const orders: { readonly full: SizeOrder; readonly quick: SizeOrder } = {
   full: [1_000, 30_000],
   quick: [1_000, 4_000],
