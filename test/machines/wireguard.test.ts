@@ -59,7 +59,8 @@ describe('machines / wireguard', () => {
     for (const name of ['m1', 'm2'])
       match(machines.run(name, 'ip -d link show shoal.wg; pgrep -c wireguard-go || true'), /\n +wireguard [^]*\n0\n$/)
     kubectl(['apply', '-f', '-'], `${pod('m1')}---${pod('m2')}`)
-    kubectl(['wait', '--for=condition=Ready', 'pod/m1', 'pod/m2', '--timeout=400s'])
+    const patientKubectl = machines.patientKubectl('m1', 400_000)
+    await patientKubectl(['wait', '--for=condition=Ready', 'pod/m1', 'pod/m2', '--timeout=400s'])
     await podsSpeak()
     equal(kubectl(['logs', 'm2']), 'm2\n')
     machines.run(
