@@ -28,9 +28,12 @@ async function write(id: number): Promise<void> {
 
 async function download(response: ServerResponse): Promise<void> {
   response.setHeader('content-length', downloadChunks * chunk.length)
-  for (let sent = 0; sent < downloadChunks && !response.destroyed; sent++) {
+  const startMs = performance.now()
+  for (let sent = 1; sent <= downloadChunks && !response.destroyed; sent++) {
     response.write(chunk)
-    await sleep(chunkEveryMs)
+    // Counted from the start, or the waits of this Pod for a busy processor would add up to a timeout.
+    const dueMs = startMs + sent * chunkEveryMs
+    await sleep(Math.max(0, dueMs - performance.now()))
   }
 }
 
