@@ -63,5 +63,6 @@ function podFigures(rounds: readonly Round[], fewPods: number, pods: number): re
 await runPart(({ quick }) => {
   const { order, rounds } = quick ? plans.quick : plans.full
   const measured = Array.from({ length: rounds }, () => measureRound(order))
-  return podFigures(measured, ...order)
+  const [fewPods, pods] = order
+  return podFigures(measured, fewPods, pods)
 })
