@@ -67,6 +67,7 @@ export const declaredPackages: Readonly<Record<string, readonly string[]>> = {
   'e2e-conda-receivers': ['python3-aiosmtpd'],
   'e2e-conda-strangers': ['tmux'],
   'e2e-copies-faults.long': [...fileSystems, 'python3'],
+  'e2e-dashboard-backups.long': ['chromium'],
   'e2e-dns': bind,
   'e2e-dns-hosted': ['lexicon', 'python3-boto3', 'python3-dnspython'],
   'e2e-dns-providers': [...bind, 'lexicon', 'pdns-backend-sqlite3', 'pdns-server'],
