@@ -98,6 +98,12 @@ export function pathsReport(machines: readonly Said[]): PathsReport {
   }
 }
 
+/** Whether two machines have no path between them, although both have answered. */
+export function lacksPathAmongAnswering(machines: readonly Said[]): boolean {
+  const answering = machines.filter(({ view }) => view !== undefined)
+  return pathsReport(answering).pairs.some(({ kind }) => kind === 'none')
+}
+
 /** If a pair has no direct path, a NAT that keeps ports is one that lets in only whom its machine has written to. */
 const natWords: { readonly [kind in NatKind]: string } = {
   none: 'has no NAT, but a firewall drops UDP',

@@ -20,5 +20,8 @@ export const siteSettleMs = 3_000
 export const statusPathsMs = 1_500
 export const doctorAnswerMs = 5_000
 export const moveAnswerMs = 10_000
+/** `shoal doctor` asks again for this long, and this often, before it reports no path between members that answer. */
+export const missingPathMs = 5_000
+export const missingPathPauseMs = 500
 /** Of a machine's networks so many are looked at when the tunnel's range is chosen. */
 export const offeredNetworksMost = 256

@@ -27,6 +27,7 @@ import { machineNetworks } from '../../platform/kernel/networks.ts'
 import { isMachineThatSleeps } from '../../platform/sleeping.ts'
 import type { StateReader } from '../../store/types.ts'
 import { modeOf, type TunnelMode } from '../move.ts'
+import type { Said } from '../report.ts'
 import type { PathView } from '../types.ts'
 import { describeEveryMs, doctorAnswerMs, placeSettleMs, siteSettleMs, statusPathsMs } from './limits.ts'
 import { addressBehind, addressBeside } from '../../network/address/own-address.ts'
@@ -211,7 +212,7 @@ export class Location implements Startable, PeerMachine {
 
   /** The paths between all machines, or between some of a large cluster; undefined without a tunnel. */
   async paths(): Promise<PathsReport | undefined> {
-    return (await this.#report(statusPathsMs))?.paths
+    return (await this.#report('status'))?.paths
   }
 
   /** This machine's own paths; none without a tunnel. */
@@ -226,7 +227,7 @@ export class Location implements Startable, PeerMachine {
 
   /** For `shoal doctor`. */
   async examine(): Promise<Examination> {
-    const [report, networks] = await Promise.all([this.#report(doctorAnswerMs), machineNetworks()])
+    const [report, networks] = await Promise.all([this.#report('doctor'), machineNetworks()])
     const name = this.#peer?.identity.file.name ?? ''
     const overlaps = overlapsOf(this.network, networks).map((overlap) => {
       const found = overlapFinding(overlap, 'later')
@@ -248,16 +249,20 @@ export class Location implements Startable, PeerMachine {
     return this.#peer?.peers().find(({ peer }) => peer === this.#peer?.peerId)
   }
 
-  async #report(timeoutMs: number): Promise<Required<Examination> | undefined> {
+  async #report(command: 'status' | 'doctor'): Promise<Required<Examination> | undefined> {
     const asker = this.asker()
     if (asker === undefined || this.#tunnelling === undefined) return undefined
-    const [{ askStandings }, { pathsReport, tunnelFindings, worthAsking }] = await Promise.all([
+    const [{ askStandings, askUntilSettled }, { pathsReport, tunnelFindings, worthAsking }] = await Promise.all([
       import('./questions.ts'),
       import('../report.ts'),
     ])
     const { name } = asker.peer.identity.file
     const asked = worthAsking(name, this.#tunnelling.view(), asker.peer.peers())
-    const said = (await askStandings(asker, timeoutMs, asked)).filter(({ record }) => modeOf(record.tunnel) !== 'none')
+    const askAll = async (timeoutMs: number): Promise<readonly Said[]> =>
+      (await askStandings(asker, timeoutMs, asked)).filter(({ record }) => modeOf(record.tunnel) !== 'none')
+    const asking =
+      command === 'status' ? askAll(statusPathsMs) : askUntilSettled(asker.clock, () => askAll(doctorAnswerMs))
+    const said = await asking
     return { paths: pathsReport(said), findings: tunnelFindings(name, said) }
   }
 

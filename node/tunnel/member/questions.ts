@@ -13,9 +13,9 @@ import { machineNetworks } from '../../platform/kernel/networks.ts'
 import { checkDevice } from '../device.ts'
 import { noWireGuard } from '../errors.ts'
 import { type TunnelMode, tunnelModes } from '../move.ts'
-import { fitted, readView, type Said } from '../report.ts'
+import { fitted, lacksPathAmongAnswering, readView, type Said } from '../report.ts'
 import type { TunnelView } from '../types.ts'
-import { offeredNetworksMost } from './limits.ts'
+import { missingPathMs, missingPathPauseMs, offeredNetworksMost } from './limits.ts'
 
 /** The answer to `paths`. */
 export interface Standing {
@@ -90,6 +90,20 @@ export function askStandings(
       }
     }),
   )
+}
+
+/**
+ * Repeats `askAll` for a while if two members that answer have no path. A path is down after less than a second of
+ * silence, so that a relay takes over in time, and a busy machine can be silent for that long.
+ */
+export async function askUntilSettled(clock: Clock, askAll: () => Promise<readonly Said[]>): Promise<readonly Said[]> {
+  let said = await askAll()
+  const untilMs = clock.bootMs() + missingPathMs
+  while (lacksPathAmongAnswering(said) && clock.bootMs() < untilMs) {
+    await delay(clock, missingPathPauseMs)
+    said = await askAll()
+  }
+  return said
 }
 
 /** What a member offers; undefined if it does not answer. */
