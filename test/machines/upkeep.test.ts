@@ -178,6 +178,9 @@ describe('machines / a year of upkeep', function () {
     for (const kernel of await onBoth('uname -r')) match(kernel, /deb13/)
     for (const chain of await onBoth('nft list chain inet filter input')) match(chain, /policy drop/)
     await shop.untilReady()
+    // The machines have no time server, and each boot sets a clock only to within a second or two.
+    const nowSeconds = (await machines.runAsync('m2', 'date +%s.%N')).trim()
+    await machines.runAsync('m1', `date --set=@${nowSeconds}`)
     match(await machines.runAsync('m1', 'shoal doctor || true'), /^nothing is wrong\n/)
   })
 })
