@@ -25,6 +25,8 @@ spec:
         image: busybox
         imagePullPolicy: IfNotPresent
         command: [sh, -c, 'mkdir /www; echo hello > /www/index.html; exec httpd -f -p 80 -h /www']
+        # A node that has just booted may serve through others until its own Pod is ready, which must listen by then.
+        readinessProbe: { tcpSocket: { port: 80 }, periodSeconds: 1, timeoutSeconds: 5 }
 ---
 apiVersion: v1
 kind: Service
