@@ -45,6 +45,9 @@ function unzipOne(zip: Buffer, wanted: string): Buffer {
   throw new Error(`${wanted} is not in the archive`)
 }
 
+/** For one command. */
+const limitMs = 60_000
+
 export interface KubectlResult {
   readonly status: number
   readonly stdout: string
@@ -62,9 +65,11 @@ export class Kubectl {
   /** Runs a command to its end; never throws for a failing one. */
   run(args: readonly string[], input?: string): Promise<KubectlResult> {
     return new Promise((resolve) => {
-      const child = execFile(kubectlPath(), [...args], { env: this.#environment, maxBuffer: 1 << 26, timeout: 60_000 }, (error, stdout, stderr) => {
+      const child = execFile(kubectlPath(), [...args], { env: this.#environment, maxBuffer: 1 << 26, timeout: limitMs }, (error, stdout, stderr) => {
         const status = error === null ? 0 : typeof error.code === 'number' ? error.code : 1
-        resolve({ status, stdout, stderr })
+        // kubectl prints nothing when it is killed.
+        const cutOff = `killed after ${limitMs} ms; its output ends with: ${stdout.slice(-200)}`
+        resolve({ status, stdout, stderr: error?.killed === true ? `${stderr}${cutOff}` : stderr })
       })
       child.stdin?.end(input)
     })
