@@ -99,13 +99,18 @@ export class RollbackGuard {
     learnt.examined = new Set(names)
   }
 
-  /** Notes the instant in the mark. It must be there before a holder has a snapshot of it. */
+  /**
+   * Notes the instant in the mark, or else in the record. It must be stored before a holder has a snapshot of it: if
+   * the daemon were killed then, the next one would take that snapshot for the sign of a rollback.
+   */
   async note(destination: Destination, atMs: number): Promise<void> {
     const at = timestamp(atMs)
     this.#marking ??= this.#write(at)
     if (await this.#marking) return
     const { knownUntil = '' } = this.#draft.repository(destination)
     this.#draft.change(destination, { knownUntil: latestOf(at, knownUntil) })
+    const mayGetMark = outsideFolderOf(this.#order.volume) === undefined
+    if (mayGetMark) await this.#draft.write()
   }
 
   /** The record has got a new snapshot of that instant. */

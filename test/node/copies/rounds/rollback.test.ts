@@ -405,6 +405,34 @@ describe('copies / rounds / rollback', () => {
       await checkQuiet()
     })
 
+    describe('if the daemon is killed after a snapshot that no mark names', () => {
+      async function killedRound(): Promise<void> {
+        const abort = new AbortController()
+        function kill(): void {
+          abort.abort()
+          abort.signal.throwIfAborted()
+        }
+        const round = scriptedRound({ bench, holders, learnt, abort, calls: [] }, { on: { 'b backup': kill } })
+        await rejects(round, { name: 'AbortError' })
+        learnt = new Map()
+      }
+
+      it('because the volume had no folder yet', async () => {
+        rmSync(bench.folder, { recursive: true })
+        await killedRound()
+        mkdirSync(bench.folder)
+        await checkQuiet()
+      })
+
+      it('because the disk had no room', async () => {
+        await rounds(1)
+        symlinkSync('/dev/full', join(marks(), 'v.new'))
+        await killedRound()
+        rmSync(join(marks(), 'v.new'), { force: true })
+        await checkQuiet()
+      })
+    })
+
     it('on a disk that is not mounted, to which it writes nothing', async () => {
       await rounds(1, { bytes: 0 })
       rmSync(join(bench.directory, 'volumes'), { recursive: true })
@@ -415,8 +443,9 @@ describe('copies / rounds / rollback', () => {
     it('in a host folder, which has no mark', async () => {
       const hostPath = import.meta.dirname
       const back = snapshot()
-      await rounds(1, { hostPath })
-      equal(existsSync(join(marks(), 'v')), false)
+      let recordedRound: number | undefined
+      await rounds(1, { hostPath, on: { 'b backup': () => void (recordedRound = bench.record.round) } })
+      deepEqual([existsSync(join(marks(), 'v')), recordedRound], [false, 0])
       await back.cluster()
       await rounds(1, { hostPath })
       deepEqual([spared(), reasons()], [[], []])
