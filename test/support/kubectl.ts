@@ -65,7 +65,8 @@ export class Kubectl {
   /** Runs a command to its end; never throws for a failing one. */
   run(args: readonly string[], input?: string): Promise<KubectlResult> {
     return new Promise((resolve) => {
-      const child = execFile(kubectlPath(), [...args], { env: this.#environment, maxBuffer: 1 << 26, timeout: limitMs }, (error, stdout, stderr) => {
+      const options = { env: this.#environment, maxBuffer: 1 << 26, timeout: limitMs }
+      const child = execFile(kubectlPath(), [...args], options, (error, stdout, stderr) => {
         const status = error === null ? 0 : typeof error.code === 'number' ? error.code : 1
         // kubectl prints nothing when it is killed.
         const cutOff = `killed after ${limitMs} ms; its output ends with: ${stdout.slice(-200)}`
